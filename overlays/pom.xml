@@ -8,10 +8,13 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-overlays</artifactId>
+  <properties>
+    <surefire.forks>2</surefire.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-core</artifactId>
+      <artifactId>starling-protocols</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

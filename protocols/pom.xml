@@ -8,6 +8,9 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-protocols</artifactId>
+  <properties>
+    <surefire.forks>2</surefire.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -21,6 +24,11 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

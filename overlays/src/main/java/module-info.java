@@ -1,7 +1,7 @@
 /** Ways to reach everybody, to know of each other and to find anything, as state machines: what history tried, runnable and comparable. */
 module dev.starling.overlays {
     requires static transitive org.jspecify;
-    requires transitive dev.starling.core;
+    requires transitive dev.starling.protocols;
 
     exports dev.starling.epidemic;
     exports dev.starling.epidemic.antientropy;
@@ -26,4 +26,5 @@ module dev.starling.overlays {
     exports dev.starling.tree.plumtree;
     exports dev.starling.tree.rstp;
     exports dev.starling.tree.stp;
+    exports dev.starling.work;
 }

@@ -1,4 +1,5 @@
 /** Protocols as state machines: no sockets, clocks, threads or randomness of their own. */
+@SuppressWarnings("module") // whom it exports to is built later
 module dev.starling.protocols {
     requires static transitive org.jspecify;
     requires transitive dev.starling.core;
@@ -6,6 +7,12 @@ module dev.starling.protocols {
     requires tools.jackson.core;
 
     exports dev.starling.autonat;
+    exports dev.starling.bittorrent;
+    exports dev.starling.bittorrent.dht;
+    exports dev.starling.bittorrent.swarm;
+    exports dev.starling.bittorrent.tracker;
+    exports dev.starling.bittorrent.utp;
+    exports dev.starling.bittorrent.wire;
     exports dev.starling.dcutr;
     exports dev.starling.discovery;
     exports dev.starling.document;
@@ -14,20 +21,26 @@ module dev.starling.protocols {
     exports dev.starling.gossipsub;
     exports dev.starling.identify;
     exports dev.starling.kad;
-    exports dev.starling.kad.search;
+    exports dev.starling.kad.search to
+            dev.starling.lab;
     exports dev.starling.kad.value;
     exports dev.starling.kad.wire;
     exports dev.starling.mux;
     exports dev.starling.nat;
+    exports dev.starling.path;
     exports dev.starling.peerstore;
     exports dev.starling.ping;
     exports dev.starling.relay;
     exports dev.starling.rendezvous;
     exports dev.starling.resources;
+    exports dev.starling.rooms;
     exports dev.starling.secure;
     exports dev.starling.snapshot;
     exports dev.starling.srp;
     exports dev.starling.stun;
     exports dev.starling.swarm;
     exports dev.starling.turn;
+    exports dev.starling.wormhole;
+    exports dev.starling.wormhole.mailbox;
+    exports dev.starling.wormhole.transit;
 }

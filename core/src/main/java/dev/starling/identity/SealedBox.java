@@ -5,8 +5,6 @@ import java.util.random.RandomGenerator;
 import org.bouncycastle.crypto.engines.Salsa20Engine;
 import org.bouncycastle.crypto.engines.XSalsa20Engine;
 import org.bouncycastle.crypto.macs.Poly1305;
-import org.bouncycastle.crypto.params.KeyParameter;
-import org.bouncycastle.crypto.params.ParametersWithIV;
 import org.bouncycastle.util.Pack;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +47,7 @@ public final class SealedBox {
         if (cipher == null) {
             throw new IllegalArgumentException("the recipient's public key is a point of small order");
         }
-        Poly1305 mac = mac(cipher);
+        Poly1305 mac = SecretBox.mac(cipher);
         byte[] box = new byte[OVERHEAD + message.length];
         System.arraycopy(ephemeralPublic, 0, box, 0, X25519.KEY_BYTES);
         cipher.processBytes(message, 0, message.length, box, OVERHEAD);
@@ -76,7 +74,7 @@ public final class SealedBox {
         if (cipher == null) {
             return null;
         }
-        Poly1305 mac = mac(cipher);
+        Poly1305 mac = SecretBox.mac(cipher);
         int length = box.length - OVERHEAD;
         mac.update(box, OVERHEAD, length);
         byte[] expected = new byte[MAC_BYTES];
@@ -99,18 +97,7 @@ public final class SealedBox {
             return null;
         }
         byte[] nonce = Hashes.blake2b(NONCE_BYTES, ephemeralPublic, recipientPublic);
-        XSalsa20Engine cipher = new XSalsa20Engine();
-        cipher.init(true, new ParametersWithIV(new KeyParameter(hsalsa20(shared)), nonce));
-        return cipher;
-    }
-
-    /** The one-time authenticator, keyed with the first 32 bytes of the key stream; the message takes what follows. */
-    private static Poly1305 mac(XSalsa20Engine cipher) {
-        byte[] key = new byte[32];
-        cipher.processBytes(key, 0, key.length, key, 0);
-        Poly1305 mac = new Poly1305();
-        mac.init(new KeyParameter(key));
-        return mac;
+        return SecretBox.cipher(hsalsa20(shared), nonce);
     }
 
     /** HSalsa20 with a zero input: {@code crypto_box_beforenm}'s key from the shared secret. */

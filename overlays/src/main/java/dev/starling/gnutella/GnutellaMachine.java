@@ -27,9 +27,25 @@ public final class GnutellaMachine
     /** Where the way back ends: with us. */
     private static final int SELF = -1;
 
+    /** What a servent says of itself, which may change while it is there. */
+    public interface Self {
+        /** Where it serves files. */
+        Endpoint address();
+
+        /** Whether nobody can connect to it: who wants a file asks it to connect. */
+        default boolean firewalled() {
+            return false;
+        }
+
+        /** Whether it asks its neighbours one after another, as modern ultrapeers do, and not all at once. */
+        default boolean asksInTurn() {
+            return false;
+        }
+    }
+
     private final GnutellaConfig config;
     private final Guid servent;
-    private final Endpoint address;
+    private final Self self;
     private final Library library;
     private final Peers peers;
     private final GuidRoutes pings;
@@ -50,16 +66,21 @@ public final class GnutellaMachine
      * @param neighbours the links that are up from the start, to peers of protocol 0.4
      */
     public GnutellaMachine(GnutellaConfig config, Guid servent, Endpoint address, Library library, int... neighbours) {
+        this(config, servent, () -> address, library, neighbours);
+    }
+
+    /** The same for one who learns about itself. */
+    public GnutellaMachine(GnutellaConfig config, Guid servent, Self self, Library library, int... neighbours) {
         this.config = config;
         this.servent = servent;
-        this.address = address;
+        this.self = self;
         this.library = library;
         peers = new Peers(config, neighbours);
         long ageNs = config.routeAge().toNanos();
         pings = new GuidRoutes(config.routesMax(), ageNs);
         queries = new GuidRoutes(config.routesMax(), ageNs);
         servents = new GuidRoutes(config.routesMax(), ageNs);
-        tiers = new Tiers(config, address, library, peers);
+        tiers = new Tiers(config, self, library, peers);
         pingAtNs = config.pingEvery().isZero() ? Env.NEVER : config.pingEvery().toNanos();
     }
 
@@ -99,7 +120,10 @@ public final class GnutellaMachine
             case OverlayInput.Received<GnutellaMessage, GnutellaCommand> in -> received(in.from(), in.message(), env);
             case OverlayInput.Command<GnutellaMessage, GnutellaCommand> in -> command(in.command(), env);
             case OverlayInput.LinkUp<GnutellaMessage, GnutellaCommand> in -> peers.add(in.peer());
-            case OverlayInput.LinkDown<GnutellaMessage, GnutellaCommand> in -> peers.remove(in.peer());
+            case OverlayInput.LinkDown<GnutellaMessage, GnutellaCommand> in -> {
+                peers.remove(in.peer());
+                tiers.gone(in.peer());
+            }
             case OverlayInput.Tick<GnutellaMessage, GnutellaCommand> in -> tick(env);
         }
     }
@@ -186,7 +210,8 @@ public final class GnutellaMachine
         }
         int back = Math.min(config.hopsMax(), ping.hops() + 1);
         env.out(new OverlayOutput.Send<>(
-                from, new Pong(ping.guid(), back, 0, address, library.files(), library.kilobytes(), Bytes.EMPTY)));
+                from,
+                new Pong(ping.guid(), back, 0, self.address(), library.files(), library.kilobytes(), Bytes.EMPTY)));
         if (ttl > 1) {
             toAllBut(from, ping.over(ttl - 1, ping.hops() + 1), env);
         }
@@ -212,7 +237,7 @@ public final class GnutellaMachine
             duplicates++;
             return;
         }
-        List<Result> found = library.find(query.text(), config.resultsMax());
+        List<Result> found = library.find(query.text(), query.extensions(), config.resultsMax());
         env.out(new OverlayOutput.Notify<>(new GnutellaEvent.Asked(query, found.size())));
         if (!found.isEmpty()) {
             answer(from, query, found, env);
@@ -245,7 +270,7 @@ public final class GnutellaMachine
     }
 
     private QueryHit hit(Query query, int ttl, List<Result> results) {
-        return new QueryHit(query.guid(), ttl, 0, address, SPEED_KBPS, List.copyOf(results), vendor(), servent);
+        return new QueryHit(query.guid(), ttl, 0, self.address(), SPEED_KBPS, List.copyOf(results), vendor(), servent);
     }
 
     /** Further results follow in answers of their own: programs of the time end links over messages beyond 4 KiB. */
@@ -257,8 +282,15 @@ public final class GnutellaMachine
     /** Starling's vendor code with flags of which none is valid. */
     private static final Bytes VENDOR = Bytes.concat(Bytes.utf8("STAR"), Bytes.of((byte) 2, (byte) 0, (byte) 0));
 
+    /** The same with the flag that says "ask me to connect". */
+    private static final Bytes VENDOR_FIREWALLED =
+            Bytes.concat(Bytes.utf8("STAR"), Bytes.of((byte) 2, (byte) 1, (byte) 1));
+
     private Bytes vendor() {
-        return config.role() == Role.SERVENT ? Bytes.EMPTY : VENDOR;
+        if (config.role() == Role.SERVENT) {
+            return Bytes.EMPTY;
+        }
+        return self.firewalled() ? VENDOR_FIREWALLED : VENDOR;
     }
 
     /** Sends a query to all who should see it; those of protocol 0.4 are all others. */
@@ -277,6 +309,7 @@ public final class GnutellaMachine
             return;
         }
         servents.put(hit.servent(), from, env.nowNs());
+        tiers.answered(hit);
         if (to == SELF) {
             env.out(new OverlayOutput.Notify<>(new GnutellaEvent.Hit(hit)));
         } else {

@@ -2,7 +2,11 @@ package dev.starling.gnutella;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multibase;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A message, also called a descriptor. All have a header of 23 bytes: guid, type, TTL, hops, length of what follows.
@@ -107,6 +111,11 @@ public sealed interface GnutellaMessage {
         public QueryHit over(int newTtl, int newHops) {
             return new QueryHit(guid, newTtl, newHops, address, speedKbps, results, vendor, servent);
         }
+
+        /** Whether the one who answers says that nobody can connect to it. Behind the vendor's code stand a length and two bytes: the value, and whether it is one. */
+        public boolean firewalled() {
+            return vendor.length() > 6 && vendor.at(4) >= 2 && (vendor.at(5) & vendor.at(6) & 1) != 0;
+        }
     }
 
     /**
@@ -117,7 +126,30 @@ public sealed interface GnutellaMessage {
      * @param name without NUL
      * @param extensions between the two NULs behind the name, without NUL
      */
-    record Result(long index, long size, Bytes name, Bytes extensions) {}
+    record Result(long index, long size, Bytes name, Bytes extensions) {
+        private static final String SHA_1 = "urn:sha1:";
+        private static final int SHA_1_CHARS = 32;
+
+        /** The SHA-1 of the whole file, where the answer names one. */
+        public Optional<Bytes> sha1() {
+            String text = new String(extensions.shared(), StandardCharsets.ISO_8859_1);
+            int at = text.indexOf(SHA_1);
+            if (at < 0 || text.length() < at + SHA_1.length() + SHA_1_CHARS) {
+                return Optional.empty();
+            }
+            String digits = text.substring(at + SHA_1.length(), at + SHA_1.length() + SHA_1_CHARS);
+            try {
+                return Optional.of(Multibase.BASE32_UPPER.decodeDigits(digits.toUpperCase(Locale.ROOT)));
+            } catch (IllegalArgumentException noDigest) {
+                return Optional.empty();
+            }
+        }
+
+        /** How a file is named by its SHA-1. */
+        public static String urn(Bytes sha1) {
+            return SHA_1 + Multibase.BASE32_UPPER.encodeDigits(sha1);
+        }
+    }
 
     /**
      * Open a connection to me and give me this file: I cannot reach you.

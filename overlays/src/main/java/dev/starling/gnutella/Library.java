@@ -43,6 +43,15 @@ public interface Library {
      */
     List<Result> find(Bytes text, int max);
 
+    /**
+     * The same for a query that asks for more than words.
+     *
+     * @param wishes what stands behind the text, such as the digest of a file
+     */
+    default List<Result> find(Bytes text, Bytes wishes, int max) {
+        return find(text, max);
+    }
+
     /** The words of all names, as {@link #words(Bytes)} cuts them, for a query routing table. */
     Set<String> words();
 

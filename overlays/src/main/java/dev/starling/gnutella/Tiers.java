@@ -1,7 +1,6 @@
 package dev.starling.gnutella;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.OverlayOutput;
 import dev.starling.gnutella.GnutellaConfig.Role;
@@ -10,6 +9,7 @@ import dev.starling.gnutella.GnutellaMessage.Pong;
 import dev.starling.gnutella.GnutellaMessage.Query;
 import dev.starling.gnutella.GnutellaMessage.RoutePatch;
 import dev.starling.gnutella.GnutellaMessage.RouteReset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,21 +17,31 @@ import org.jspecify.annotations.Nullable;
 /** What protocol 0.6 does differently: pongs out of caches, leaves that are asked only what their tables do not rule out. */
 final class Tiers {
     private final GnutellaConfig config;
-    private final Endpoint address;
+    private final GnutellaMachine.Self self;
     private final Library library;
     private final Peers peers;
     private @Nullable List<GnutellaMessage> table;
     private long pingAtNs = Env.NEVER;
+    private final DynamicQueries turns;
 
-    Tiers(GnutellaConfig config, Endpoint address, Library library, Peers peers) {
+    Tiers(GnutellaConfig config, GnutellaMachine.Self self, Library library, Peers peers) {
         this.config = config;
-        this.address = address;
+        this.self = self;
         this.library = library;
         this.peers = peers;
+        turns = new DynamicQueries(config.ttl());
     }
 
     long deadlineNs() {
-        return pingAtNs;
+        return Math.min(pingAtNs, turns.deadlineNs());
+    }
+
+    void gone(int peer) {
+        turns.gone(peer);
+    }
+
+    void answered(GnutellaMessage.QueryHit hit) {
+        turns.answered(hit.guid(), hit.results().size());
     }
 
     /** A neighbour is new: a leaf sends its ultrapeer its table, an ultrapeer begins to ping. */
@@ -54,6 +64,7 @@ final class Tiers {
 
     /** Pings the neighbouring ultrapeers. Their caches answer. */
     void tick(Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env, GuidRoutes pings) {
+        turns.tick(ultrapeers(-1).size(), env);
         if (env.nowNs() < pingAtNs) {
             return;
         }
@@ -75,7 +86,8 @@ final class Tiers {
         asker.answersFromNs = env.nowNs() + config.pongs().answerEvery().toNanos();
         int back = Math.min(config.hopsMax(), ping.hops() + 1);
         env.out(new OverlayOutput.Send<>(
-                from, new Pong(ping.guid(), back, 0, address, library.files(), library.kilobytes(), Bytes.EMPTY)));
+                from,
+                new Pong(ping.guid(), back, 0, self.address(), library.files(), library.kilobytes(), Bytes.EMPTY)));
         if (ping.ttl() < 2 || config.role() == Role.LEAF) {
             return;
         }
@@ -111,10 +123,22 @@ final class Tiers {
         }
     }
 
+    private List<Integer> ultrapeers(int but) {
+        List<Integer> all = new ArrayList<>();
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.at(i) != but && !peers.isLeaf(peers.at(i))) {
+                all.add(peers.at(i));
+            }
+        }
+        return all;
+    }
+
     /** Sends a query to ultrapeers while there is TTL, and to leaves whose tables do not rule out that they have it. */
     void queryOn(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         Set<String> words = config.role() == Role.ULTRAPEER ? Library.words(query.text()) : Set.of();
         Query toLeaves = query.ttl() > 0 ? query : query.over(1, query.hops());
+        boolean begins = config.role() == Role.ULTRAPEER && query.hops() == 0 && self.asksInTurn();
+        boolean inTurn = begins && turns.begin(query, from >= 0, ultrapeers(from), env);
         for (int i = 0; i < peers.size(); i++) {
             int peer = peers.at(i);
             Peers.Known known = peers.known(peer);
@@ -126,7 +150,7 @@ final class Tiers {
                 if (its == null || its.mayAnswer(words)) {
                     env.out(new OverlayOutput.Send<>(peer, toLeaves));
                 }
-            } else if (query.ttl() > 0) {
+            } else if (query.ttl() > 0 && !inTurn) {
                 env.out(new OverlayOutput.Send<>(peer, query));
             }
         }

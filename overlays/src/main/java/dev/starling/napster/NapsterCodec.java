@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Messages as bytes: {@code u16le length | u16le type | text}. */
@@ -33,9 +34,32 @@ public final class NapsterCodec {
     /** The longest text. */
     public static final int TEXT_BYTES_MAX = 2048;
 
+    private static final int ASK_CALL = 500;
+    private static final int CALL_ASKED = 501;
     private static final String CONTAINS = "FILENAME CONTAINS ";
 
     private NapsterCodec() {}
+
+    /**
+     * What answers somebody else's message, and so has its words in it: empty where they leave no room for ours.
+     */
+    public static Optional<Bytes> answer(NapsterMessage message) {
+        try {
+            return Optional.of(encode(message));
+        } catch (IllegalArgumentException unsayable) {
+            return Optional.empty();
+        }
+    }
+
+    /** A text that came beside messages, as names in messages are: one of another character set than UTF-8 stays what it is. */
+    public static String text(byte[] bytes) {
+        return WireText.of(bytes);
+    }
+
+    /** A name for people and for the disk. Whoever asks for a file names it as it came. */
+    public static String readable(String text) {
+        return WireText.readable(text);
+    }
 
     /** The type's number. */
     public static int typeOf(NapsterMessage message) {
@@ -65,7 +89,7 @@ public final class NapsterCodec {
      * @throws IllegalArgumentException where it cannot be said in this format
      */
     public static Bytes encode(NapsterMessage message) {
-        byte[] text = Bytes.utf8(text(message)).shared();
+        byte[] text = WireText.bytes(text(message)).shared();
         if (text.length > TEXT_BYTES_MAX) {
             throw new IllegalArgumentException("a message has up to " + TEXT_BYTES_MAX + " bytes, not " + text.length);
         }
@@ -98,6 +122,22 @@ public final class NapsterCodec {
             case UploadAccepted m -> ofUser(m.nick(), m.file());
             case Other m -> m.text();
         };
+    }
+
+    /** 500: the same as {@link NapsterMessage.Download} of somebody whom nobody can connect to. */
+    public static Other askCall(String nick, String file) {
+        return new Other(ASK_CALL, ofUser(nick, file));
+    }
+
+    /** 501: somebody whom we are to connect to, and the file that is wanted; empty for another message. */
+    public static Optional<DownloadAccepted> callAsked(Other message) {
+        try {
+            return message.type() == CALL_ASKED && message(204, message.text()) instanceof DownloadAccepted where
+                    ? Optional.of(where)
+                    : Optional.empty();
+        } catch (IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static String ofUser(String nick, String file) {
@@ -154,7 +194,7 @@ public final class NapsterCodec {
         byte[] text = new byte[length];
         head.get(text);
         in.position(in.position() + HEADER_BYTES + length);
-        String all = Bytes.wrap(text).text();
+        String all = WireText.of(text);
         try {
             return message(type, all);
         } catch (IllegalArgumentException unreadable) {

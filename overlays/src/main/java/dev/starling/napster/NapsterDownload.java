@@ -21,6 +21,7 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
     private final byte[] head;
     private final StringBuilder other = new StringBuilder();
     private long offset;
+    private boolean called;
     private boolean asked;
     /** How many digits of the size have come. */
     private int matched;
@@ -46,6 +47,13 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         head = String.valueOf(size).getBytes(StandardCharsets.US_ASCII);
     }
 
+    /** The same from a client that has connected to us, and has said which file it brings. */
+    public static NapsterDownload called(String nick, String file, long size, long offset) {
+        NapsterDownload download = new NapsterDownload(nick, file, size, offset);
+        download.called = true;
+        return download;
+    }
+
     /** How much of the file is there: what a later download goes on from. */
     public long offset() {
         return offset;
@@ -57,7 +65,14 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
             return;
         }
         switch (input) {
-            case TransferInput.Begin in -> {}
+            case TransferInput.Begin in -> {
+                if (called) {
+                    asked = true;
+                    matched = head.length;
+                    env.out(new TransferOutput.Send(Bytes.utf8(String.valueOf(offset))));
+                    finishIfWhole(env);
+                }
+            }
             case TransferInput.Received in -> received(in.data(), env);
             case TransferInput.Served in -> throw new IllegalStateException("a download serves nothing");
             case TransferInput.Ended in ->
@@ -97,7 +112,7 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         }
         asked = true;
         env.out(new TransferOutput.Send(Bytes.utf8("GET")));
-        env.out(new TransferOutput.Send(Bytes.utf8(nick + " " + file + " " + offset)));
+        env.out(new TransferOutput.Send(WireText.bytes(nick + " " + file + " " + offset)));
     }
 
     /** An error in words, or another size: it ends with the connection, or where it is long enough to be shown. */

@@ -6,6 +6,7 @@ import dev.starling.core.Machine;
 import dev.starling.gnutella.transfer.TransferInput;
 import dev.starling.gnutella.transfer.TransferOutput;
 import dev.starling.gnutella.transfer.UploadMachine.Offered;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -22,13 +23,40 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     private static final int REQUEST_BYTES_MAX = 2_048;
 
     private final Map<Long, Offered> files;
-    private String request = "";
+    private final boolean calls;
+    private String offer = "";
+    private boolean greeted;
+    private final ByteArrayOutputStream request = new ByteArrayOutputStream();
     private boolean serving;
     private boolean over;
 
     /** @param files what is given, by index */
     public NapsterUpload(Map<Long, Offered> files) {
+        this(files, false);
+    }
+
+    private NapsterUpload(Map<Long, Offered> files, boolean calls) {
         this.files = Map.copyOf(files);
+        this.calls = calls;
+    }
+
+    /** For a client that has been greeted with {@code 1} already. */
+    public static NapsterUpload greeted(Map<Long, Offered> files) {
+        NapsterUpload upload = new NapsterUpload(files);
+        upload.greeted = true;
+        return upload;
+    }
+
+    /**
+     * For a client that cannot connect to us: we have connected to it, and say which file we bring.
+     *
+     * @param nick our own
+     * @param index of the file
+     */
+    public static NapsterUpload calling(String nick, long index, Offered file) {
+        NapsterUpload upload = new NapsterUpload(Map.of(index, file), true);
+        upload.offer = Fields.word(nick) + " " + Fields.quoted(file.name()) + " " + file.size();
+        return upload;
     }
 
     @Override
@@ -37,7 +65,11 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
             return;
         }
         switch (input) {
-            case TransferInput.Begin in -> env.out(new TransferOutput.Send(Bytes.utf8("1")));
+            case TransferInput.Begin in -> {
+                if (!calls && !greeted) {
+                    env.out(new TransferOutput.Send(Bytes.utf8("1")));
+                }
+            }
             case TransferInput.Received in -> received(in.data(), env);
             case TransferInput.Served in -> end(env);
             case TransferInput.Ended in -> {
@@ -54,16 +86,52 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
         if (serving) {
             return;
         }
-        if (request.length() + bytes.length > REQUEST_BYTES_MAX) {
+        if (calls) {
+            asked(Bytes.wrap(bytes).text(), env);
+            return;
+        }
+        if (request.size() + bytes.length > REQUEST_BYTES_MAX) {
             refuse("INVALID REQUEST", env);
             return;
         }
-        request += Bytes.wrap(bytes).text();
-        Matcher wanted = REQUEST.matcher(request);
+        request.writeBytes(bytes);
+        String text = WireText.of(request.toByteArray());
+        Matcher wanted = REQUEST.matcher(text);
         if (wanted.matches()) {
             serve(wanted.group(2), Long.parseLong(wanted.group(3)), env);
-        } else if (!"GET".startsWith(request.substring(0, Math.min(3, request.length())))) {
+        } else if (!"GET".startsWith(text.substring(0, Math.min(3, text.length())))) {
             refuse("INVALID REQUEST", env);
+        }
+    }
+
+    /** After the greeting the offset comes, which nothing ends but a pause. */
+    private void asked(String text, Env<? super TransferOutput> env) {
+        String offset = text;
+        if (!greeted) {
+            if (!text.startsWith("1")) {
+                refuse("INVALID REQUEST", env);
+                return;
+            }
+            greeted = true;
+            env.out(new TransferOutput.Send(Bytes.utf8("SEND")));
+            env.out(new TransferOutput.Send(WireText.bytes(offer)));
+            offset = text.substring(1);
+        }
+        if (offset.isBlank()) {
+            return;
+        }
+        Map.Entry<Long, Offered> file = files.entrySet().iterator().next();
+        long size = file.getValue().size();
+        if (!offset.strip().matches("\\d{1,18}") || Long.parseLong(offset.strip()) > size) {
+            refuse("INVALID REQUEST", env);
+            return;
+        }
+        long from = Long.parseLong(offset.strip());
+        serving = true;
+        if (from == size) {
+            end(env);
+        } else {
+            env.out(new TransferOutput.Serve(file.getKey(), from, size - from));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.starling.napster;
 
-import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.OverlayOutput;
 import dev.starling.napster.NapsterMessage.DownloadAccepted;
@@ -123,7 +122,7 @@ final class UserRequests {
         Index.User to = index.user(nick);
         if (to == null) {
             refuse(from, NOBODY, env);
-        } else if (Bytes.utf8(from.login.nick() + rest).length() > NapsterCodec.TEXT_BYTES_MAX) {
+        } else if (WireText.bytes(from.login.nick() + rest).length() > NapsterCodec.TEXT_BYTES_MAX) {
             refuse(from, "the message is too long", env);
         } else {
             NapsterServer.send(to.peer, new Other(request.type(), from.login.nick() + rest), env);

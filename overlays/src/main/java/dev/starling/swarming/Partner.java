@@ -1,9 +1,10 @@
 package dev.starling.swarming;
 
+import dev.starling.bittorrent.swarm.Slots;
 import java.util.BitSet;
 
 /** What a peer knows of a neighbour. */
-final class Partner {
+final class Partner implements Slots.Candidate {
     static final int NOTHING = -1;
 
     final int peer;
@@ -31,7 +32,18 @@ final class Partner {
         this.peer = peer;
     }
 
-    int gave() {
-        return gaveNow + gaveBefore;
+    @Override
+    public int peer() {
+        return peer;
+    }
+
+    @Override
+    public long gave() {
+        return (long) gaveNow + gaveBefore;
+    }
+
+    @Override
+    public int lastTurn() {
+        return lastTurn;
     }
 }

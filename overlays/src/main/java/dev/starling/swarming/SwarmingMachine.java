@@ -1,5 +1,6 @@
 package dev.starling.swarming;
 
+import dev.starling.bittorrent.swarm.Slots;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
@@ -13,12 +14,10 @@ import dev.starling.swarming.SwarmingMessage.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /** A peer of a swarm: see the package. */
@@ -31,11 +30,10 @@ public final class SwarmingMachine
     private final BitSet have;
     private final BitSet underWay = new BitSet();
     private final int[] copies;
+    private final Slots slots;
     private final Map<Integer, Partner> partners = new LinkedHashMap<>();
     private long rechokeAtNs = Env.NEVER;
     private long sentAtNs = Env.NEVER;
-    private int round;
-    private int luckyPeer = Partner.NOTHING;
     private int served;
 
     /**
@@ -55,6 +53,7 @@ public final class SwarmingMachine
         this.gives = gives;
         this.have = have;
         copies = new int[config.pieces()];
+        slots = new Slots(config.slots(), config.optimisticRounds(), config.reciprocal());
         for (int neighbour : neighbours) {
             meet(neighbour);
         }
@@ -263,25 +262,13 @@ public final class SwarmingMachine
     }
 
     private void rechoke(Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
-        round++;
         List<Partner> interested = new ArrayList<>();
         for (Partner partner : partners.values()) {
             if (partner.interested && gives) {
                 interested.add(partner);
             }
         }
-        shuffle(interested, env.random());
-        if (complete() || !config.reciprocal()) {
-            // By luck or, for who has all, in turn.
-            interested.sort(Comparator.comparingInt(partner -> complete() ? partner.lastTurn : 0));
-        } else {
-            interested.sort(Comparator.comparingInt((Partner partner) -> -partner.gave()));
-        }
-        Set<Integer> open = new TreeSet<>();
-        for (int i = 0; i < Math.min(config.slots(), interested.size()); i++) {
-            open.add(interested.get(i).peer);
-        }
-        lucky(interested, open, env.random());
+        Set<Integer> open = slots.next(interested, complete(), env.random());
         for (Partner partner : partners.values()) {
             choke(partner, !open.contains(partner.peer), env);
             partner.gaveBefore = partner.gaveNow;
@@ -289,43 +276,15 @@ public final class SwarmingMachine
         }
     }
 
-    /** One more, whatever it gives: how better partners are found, and how newcomers get their first piece. */
-    private void lucky(List<Partner> interested, Set<Integer> open, RandomGenerator random) {
-        boolean stays = round % config.optimisticRounds() != 0
-                && interested.stream().anyMatch(partner -> partner.peer == luckyPeer)
-                && !open.contains(luckyPeer);
-        if (!stays) {
-            List<Integer> others = new ArrayList<>();
-            for (Partner partner : interested) {
-                if (!open.contains(partner.peer)) {
-                    others.add(partner.peer);
-                }
-            }
-            luckyPeer = others.isEmpty() ? Partner.NOTHING : others.get(random.nextInt(others.size()));
-        }
-        if (luckyPeer != Partner.NOTHING) {
-            open.add(luckyPeer);
-        }
-    }
-
     private void choke(
             Partner partner, boolean choked, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         if (!choked) {
-            partner.lastTurn = round;
+            partner.lastTurn = slots.round();
         }
         if (partner.unchoked == choked) {
             partner.unchoked = !choked;
             partner.asks = choked ? Partner.NOTHING : partner.asks;
             send(partner, new Choke(choked), env);
-        }
-    }
-
-    private static void shuffle(List<Partner> list, RandomGenerator random) {
-        for (int i = list.size() - 1; i > 0; i--) {
-            int j = random.nextInt(i + 1);
-            Partner one = list.get(i);
-            list.set(i, list.get(j));
-            list.set(j, one);
         }
     }
 

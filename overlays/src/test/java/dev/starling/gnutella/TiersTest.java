@@ -16,6 +16,7 @@ import dev.starling.gnutella.GnutellaMessage.RoutePatch;
 import dev.starling.gnutella.GnutellaMessage.RouteReset;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,62 @@ class TiersTest {
         assertThat(receivers(ultrapeer.receive(
                         1, new Query(new Guid(2, 2), 3, 0, Query.FLAGS, Bytes.utf8("other"), Bytes.EMPTY))))
                 .containsExactly(2, 11);
+    }
+
+    private static final class InTurn implements GnutellaMachine.Self {
+        @Override
+        public Endpoint address() {
+            return HOME;
+        }
+
+        @Override
+        public boolean asksInTurn() {
+            return true;
+        }
+    }
+
+    @Test
+    void a_modern_ultrapeer_asks_three_neighbours_and_further_ones_until_there_are_answers_enough() {
+        Alone<GnutellaMessage, GnutellaCommand, GnutellaEvent> modern =
+                new Alone<>(new GnutellaMachine(GnutellaConfig.ULTRAPEER, new Guid(7, 7), new InTurn(), Library.EMPTY));
+        for (int peer = 1; peer <= 8; peer++) {
+            modern.command(new GnutellaCommand.Meet(peer, Role.ULTRAPEER));
+        }
+        modern.command(new GnutellaCommand.Meet(10, Role.LEAF));
+        List<OverlayOutput<GnutellaMessage, GnutellaEvent>> first = modern.receive(10, query(4, 0, "song"));
+        assertThat(receivers(first)).hasSize(3).doesNotContain(10).doesNotHaveDuplicates();
+        assertThat(first)
+                .filteredOn(OverlayOutput.Send.class::isInstance)
+                .allSatisfy(output -> assertThat(((OverlayOutput.Send<GnutellaMessage, GnutellaEvent>) output)
+                                .message()
+                                .ttl())
+                        .isEqualTo(2));
+        assertThat(queried(until(modern, Duration.ofMillis(4_700)))).isEmpty();
+        List<Integer> second = queried(until(modern, Duration.ofMillis(4_900)));
+        assertThat(second).hasSize(1).doesNotContainAnyElementsOf(receivers(first));
+        modern.receive(
+                second.getFirst(),
+                new QueryHit(GUID, 4, 1, AWAY, 56, Collections.nCopies(50, SONG), Bytes.EMPTY, new Guid(9, 9)));
+        assertThat(queried(until(modern, Duration.ofMinutes(2))))
+                .as("a leaf has enough with 50 answers")
+                .isEmpty();
+    }
+
+    /** What it says until then. */
+    private static List<OverlayOutput<GnutellaMessage, GnutellaEvent>> until(
+            Alone<GnutellaMessage, GnutellaCommand, GnutellaEvent> machine, Duration time) {
+        List<OverlayOutput<GnutellaMessage, GnutellaEvent>> said = new ArrayList<>();
+        while (machine.deadlineNs() <= time.toNanos()) {
+            said.addAll(machine.tick());
+        }
+        return said;
+    }
+
+    private static List<Integer> queried(List<OverlayOutput<GnutellaMessage, GnutellaEvent>> outputs) {
+        return receivers(outputs.stream()
+                .filter(output -> output instanceof OverlayOutput.Send<GnutellaMessage, GnutellaEvent> send
+                        && send.message() instanceof Query)
+                .toList());
     }
 
     @Test

@@ -7,6 +7,9 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.napster.NapsterMessage.Condition;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,18 @@ class NapsterCodecTest {
         isWire(new NapsterMessage.UploadAsked("me", "A song.mp3", 7), 607, "me \"A song.mp3\" 7");
         isWire(new NapsterMessage.Other(214, ""), 214, "");
         isWire(new NapsterMessage.Other(621, "hello"), 621, "hello");
+    }
+
+    @Test
+    void a_name_in_the_letters_of_an_old_machine_is_the_same_bytes_again() {
+        byte[] text = "you \"Blüte – ä.mp3\"".getBytes(Charset.forName("windows-1252"));
+        ByteBuffer wire = ByteBuffer.allocate(4 + text.length).order(ByteOrder.LITTLE_ENDIAN);
+        wire.putShort((short) text.length).putShort((short) 203).put(text).flip();
+        NapsterMessage.Download asked = (NapsterMessage.Download) NapsterCodec.read(wire.duplicate());
+        assertThat(NapsterCodec.encode(asked).toArray()).isEqualTo(wire.array());
+        assertThat(NapsterCodec.readable(asked.file())).startsWith("Blüte ").endsWith(" ä.mp3");
+        assertThat(NapsterCodec.text("Blüte 🎵".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo("Blüte 🎵");
     }
 
     @Test

@@ -29,6 +29,9 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
     private static final long TIMEOUT_NS = 30_000_000_000L;
     private static final int BYTES_MAX = 8192;
     private static final int ADDRESSES_MAX = 16;
+    /** go-libp2p names all that it has, and the one that matters may stand anywhere. */
+    private static final int ADDRESSES_READ_MAX = 128;
+
     private static final int OK = 0;
     private static final int DIAL_ERROR = 100;
     private static final int DIAL_REFUSED = 101;
@@ -125,7 +128,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 }
                 case 2 -> {
                     Optional<Multiaddr> address = readable(in.bytes(BYTES_MAX));
-                    if (addresses.size() < ADDRESSES_MAX) {
+                    if (addresses.size() < ADDRESSES_READ_MAX) {
                         address.ifPresent(addresses::add);
                     }
                 }

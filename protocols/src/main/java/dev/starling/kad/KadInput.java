@@ -16,6 +16,9 @@ public sealed interface KadInput {
     /** Members that an earlier life has known, or that somebody trusted names: they are asked, and kept if they answer. */
     record Known(List<KadPeer> peers) implements KadInput {}
 
+    /** What others had left with an earlier life, oldest first. It holds for as long as it would have. */
+    record Kept(List<Left> left) implements KadInput {}
+
     /** A connected peer says that it serves. */
     record Serves(KadPeer peer, Optional<IpAddress> seenAt) implements KadInput {}
 

@@ -17,9 +17,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +33,21 @@ import org.jspecify.annotations.Nullable;
 public final class KadMachine implements Machine<KadInput, KadOutput> {
     private enum Due {
         REFRESH,
-        REPUBLISH
+        REPUBLISH,
+        MEET_AGAIN
     }
 
     /** Deeper parts of the table are few peers, which the search for ourselves finds. */
     private static final int REFRESHED_BUCKETS_MAX = 15;
 
+    /** Each further one takes twice as many hashes to find a key in it. */
+    private static final int MEASURED_BUCKETS = 8;
+
     private static final long SECOND = 1_000_000_000L;
     /** After the first have answered, more may do so in a moment. */
     private static final long JOIN_NS = SECOND / 5;
+    /** Those who were lost are asked again after that, and ever less often. */
+    private static final long MEET_AGAIN_NS = 10 * SECOND;
 
     /** What is left anew, and when. */
     private record Published(KadWish wish, long atNs) {}
@@ -60,6 +68,13 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     /** What the member does for itself, one at a time. */
     private final Deque<Runnable> chores = new ArrayDeque<>();
 
+    /** Who has left the table while it held hardly anybody: it may be us who were cut off. */
+    private final Set<KadPeer> lost = new LinkedHashSet<>();
+
+    /** When the table was looked after for the first time. Until it is due again only neighbours are looked for: many do not stay for long. */
+    private long joinedNs = Env.NEVER;
+
+    private long meetAgainNs = MEET_AGAIN_NS;
     private @Nullable Quest chore;
     private final Deadlines<Due> due = new Deadlines<>(Due.class);
     private List<Multiaddr> addresses = List.of();
@@ -115,6 +130,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         switch (input) {
             case KadInput.Reached(List<Multiaddr> now) -> addresses = List.copyOf(now);
             case KadInput.Known(List<KadPeer> peers) -> greet(around.usable(peers));
+            case KadInput.Kept(List<Left> left) ->
+                left.forEach(one -> serving.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
             case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> serves(peer, seenAt);
             case KadInput.ServesNoMore(KadPeer peer) -> table.remove(peer);
             case KadInput.Asked asked -> asked(asked);
@@ -182,6 +199,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         if (ask == null) {
             return;
         }
+        lost.remove(ask.peer());
         if (table.heard(ask.peer(), seenAt, env().nowNs()) && table.size() <= config.closest()) {
             due.setNoLaterThan(Due.REFRESH, env().nowNs() + JOIN_NS);
         }
@@ -191,8 +209,29 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void unanswered(long number) {
         Asks.Ask ask = asks.take(number);
         if (ask != null) {
-            table.failed(ask.peer());
+            if (table.failed(ask.peer()) && table.size() < config.closest()) {
+                lost(ask.peer());
+            }
             ask.asker().failed(ask.peer());
+        }
+    }
+
+    private void lost(KadPeer peer) {
+        lost.add(peer);
+        if (lost.size() > config.closest()) {
+            lost.remove(lost.iterator().next());
+        }
+        meetAgainNs = MEET_AGAIN_NS;
+        due.setNoLaterThan(Due.MEET_AGAIN, env().nowNs() + meetAgainNs);
+    }
+
+    private void meetAgain(long nowNs) {
+        if (!lost.isEmpty() && table.size() < config.closest()) {
+            greet(List.copyOf(lost));
+            meetAgainNs = Math.min(2 * meetAgainNs, config.refreshNs());
+            due.set(Due.MEET_AGAIN, nowNs + meetAgainNs);
+        } else {
+            lost.clear();
         }
     }
 
@@ -200,7 +239,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     private void asked(KadInput.Asked asked) {
         try {
-            Optional<KadMessage> answer = serving.answer(asked, me(), env().nowNs(), env().epochMs());
+            Optional<KadMessage> answer = serving.answer(
+                    asked, me(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
             env().out(
                             answer.isPresent()
                                     ? new KadOutput.Answer(asked.token(), answer.get())
@@ -219,6 +259,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     private void begin(long number, KadWish wish) {
         Consumer<KadNews> teller = news -> env().out(new KadOutput.Tell(number, news));
+        size.known(table.size());
         try {
             Quest quest = new Quest(around, aim(wish), teller);
             quests.put(number, quest);
@@ -283,6 +324,9 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         if (due.due(Due.REPUBLISH, nowNs)) {
             republish(nowNs);
         }
+        if (due.due(Due.MEET_AGAIN, nowNs)) {
+            meetAgain(nowNs);
+        }
     }
 
     private void refresh(long nowNs) {
@@ -290,29 +334,34 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         values.sweep(nowNs);
         providers.sweep(nowNs);
         long sinceNs = nowNs - config.refreshNs();
-        greet(table.entries().stream()
-                .filter(entry -> entry.heardNs() <= sinceNs)
-                .map(RoutingTable.Entry::peer)
-                .toList());
+        joinedNs = Math.min(joinedNs, nowNs);
+        greet(table.silent(sinceNs));
         if (chores.isEmpty()) {
-            chores.add(() -> look(self.bytes(), false));
-            // Behind the search for ourselves, which may find whole buckets.
-            chores.add(() -> table.stale(sinceNs, nowNs).stream()
-                    .limit(REFRESHED_BUCKETS_MAX)
-                    .forEach(bucket -> chores.add(() -> look(near(bucket), true))));
+            chores.add(() -> look(self.bytes(), closest -> table.lookedAround(closest, env().nowNs())));
+            if (joinedNs <= sinceNs) {
+                chores.add(() -> table.stale(sinceNs, nowNs).stream()
+                        .limit(REFRESHED_BUCKETS_MAX)
+                        .forEach(bucket -> chores.add(() -> lookInto(bucket))));
+            }
         }
     }
 
-    private Bytes near(int bucket) {
-        return NetworkSize.idNear(KadKey.of(self.bytes()), bucket, env().random());
+    /** For a key that nobody could know before; to find one among few peers takes long, and the key of one of them does as well. */
+    private void lookInto(int bucket) {
+        Optional<KadPeer> somebody =
+                bucket < MEASURED_BUCKETS ? Optional.empty() : table.somebody(bucket, env().random());
+        if (somebody.isPresent()) {
+            look(somebody.get().id().bytes(), closest -> {});
+        } else {
+            Bytes key = NetworkSize.idNear(KadKey.of(self.bytes()), bucket, env().random());
+            look(key, closest -> size.seen(KadKey.of(key), closest));
+        }
     }
 
-    /** @param unforeseen whether nobody could know the key before */
-    private void look(Bytes key, boolean unforeseen) {
-        KadKey target = KadKey.of(key);
+    private void look(Bytes key, Consumer<List<KadPeer>> then) {
         Quest quest = new Quest(around, new PlaceAim(key, Optional.empty()), news -> {
-            if (unforeseen && news instanceof KadNews.Done(List<KadPeer> closest, int asked)) {
-                size.seen(target, closest);
+            if (news instanceof KadNews.Done(List<KadPeer> closest, int asked)) {
+                then.accept(closest);
             }
         });
         chore = quest;
@@ -345,7 +394,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     /** The members that are known, for the next life. */
     public List<KadPeer> known() {
-        return table.entries().stream().map(RoutingTable.Entry::peer).toList();
+        return table.peers();
     }
 
     /** How many values and providers others have left here. */
@@ -381,7 +430,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             List<KadPeer> usable = new ArrayList<>(told.size());
             for (KadPeer peer : told) {
                 KadPeer reached = reachable(peer);
-                if (!reached.addresses().isEmpty() && !peer.id().equals(self)) {
+                if (!reached.addresses().isEmpty() && !peer.is(self)) {
                     usable.add(reached);
                 }
             }

@@ -17,6 +17,9 @@ public sealed interface KadOutput {
     /** What became of something that was wanted here. */
     record Tell(long quest, KadNews news) implements KadOutput {}
 
+    /** Keep this beyond this life; {@link KadInput.Kept} brings it back in the next. */
+    record Keep(Left left) implements KadOutput {}
+
     /** Something to be counted, lower case with dashes. */
     record Count(String name) implements KadOutput {}
 }

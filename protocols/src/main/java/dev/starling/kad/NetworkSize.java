@@ -1,6 +1,7 @@
 package dev.starling.kad;
 
 import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
 import java.util.ArrayDeque;
@@ -25,6 +26,8 @@ final class NetworkSize {
 
     private final int closest;
     private final Deque<Double> estimates = new ArrayDeque<>();
+    /** The middle one of them. */
+    private OptionalDouble peers = OptionalDouble.empty();
 
     NetworkSize(int closest) {
         this.closest = closest;
@@ -51,10 +54,22 @@ final class NetworkSize {
         if (estimates.size() > REMEMBERED) {
             estimates.removeFirst();
         }
+        peers = middle();
+    }
+
+    /** So many are known by now: what was estimated while there were far fewer holds no longer. */
+    void known(int members) {
+        if (estimates.removeIf(estimate -> estimate * 2 < members)) {
+            peers = middle();
+        }
     }
 
     /** The middle one of the last estimates; empty before there is one. */
     OptionalDouble peers() {
+        return peers;
+    }
+
+    private OptionalDouble middle() {
         return estimates.stream()
                 .mapToDouble(Double::doubleValue)
                 .sorted()
@@ -83,14 +98,13 @@ final class NetworkSize {
         byte[] id = new byte[SHA2_256.length + DIGEST_BYTES];
         random.nextBytes(id);
         System.arraycopy(SHA2_256, 0, id, 0, SHA2_256.length);
-        Bytes tried = Bytes.of(id);
-        while (KadKey.of(tried).commonBits(key) != wanted) {
+        Hashes.Repeated hashes = new Hashes.Repeated();
+        while (KadKey.ofHash(hashes.sha256(id)).commonBits(key) != wanted) {
             int at = SHA2_256.length;
             while (++id[at] == 0) {
                 at++;
             }
-            tried = Bytes.of(id);
         }
-        return tried;
+        return Bytes.wrap(id);
     }
 }

@@ -37,6 +37,12 @@ final class Providers {
         return size;
     }
 
+    /** Whether this peer has said so after that moment. */
+    boolean isSince(Bytes multihash, PeerId provider, long sinceNs) {
+        Said said = held.getOrDefault(KadKey.of(multihash), Map.of()).get(provider);
+        return said != null && said.sinceNs > sinceNs;
+    }
+
     /** Whether it is remembered now. */
     boolean add(Bytes multihash, KadPeer provider, Optional<IpAddress> network, long nowNs) {
         KadKey place = KadKey.of(multihash);

@@ -1,15 +1,16 @@
 package dev.starling.kad;
 
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,36 +19,6 @@ import org.jspecify.annotations.Nullable;
  * fill neither a bucket nor the table.
  */
 final class RoutingTable {
-    /** One known peer. */
-    static final class Entry {
-        private KadPeer peer;
-        private final @Nullable IpAddress network;
-        private long heardNs;
-        private int failures;
-
-        Entry(KadPeer peer, @Nullable IpAddress network, long heardNs) {
-            this.peer = peer;
-            this.network = network;
-            this.heardNs = heardNs;
-        }
-
-        KadPeer peer() {
-            return peer;
-        }
-
-        long heardNs() {
-            return heardNs;
-        }
-    }
-
-    private static final class Bucket {
-        final List<Entry> entries = new ArrayList<>();
-        /** Answered as well, the latest last. */
-        final List<Entry> spares = new ArrayList<>(0);
-
-        long lookedAtNs;
-    }
-
     private final KadKey self;
     private final int closest;
     private final KadConfig.Table config;
@@ -82,15 +53,6 @@ final class RoutingTable {
         return buckets.get(common);
     }
 
-    private static @Nullable Entry find(List<Entry> entries, PeerId id) {
-        for (Entry entry : entries) {
-            if (entry.peer.id().equals(id)) {
-                return entry;
-            }
-        }
-        return null;
-    }
-
     /**
      * A peer has answered, or says that it serves on a connection that is there.
      *
@@ -102,114 +64,99 @@ final class RoutingTable {
             return false;
         }
         Bucket bucket = bucket(peer.key());
-        Entry known = find(bucket.entries, peer.id());
-        if (known != null) {
-            known.heardNs = nowNs;
-            known.failures = 0;
-            if (!peer.addresses().isEmpty()) {
-                known.peer = peer;
-            }
+        int known = bucket.find(peer.id());
+        if (known >= 0) {
+            bucket.heard(known, peer, nowNs);
             return false;
         }
-        Entry fresh =
-                new Entry(peer, seenAt.filter(counted).map(IpAddress::prefix).orElse(null), nowNs);
-        if (bucket.entries.size() < closest) {
-            return add(bucket, fresh);
+        IpAddress network = network(seenAt);
+        if (bucket.size() < closest) {
+            return add(bucket, peer, network, nowNs);
         }
-        Entry doubtful = bucket.entries.stream()
-                .filter(entry -> entry.failures > 0)
-                .findFirst()
-                .orElse(null);
-        if (doubtful != null) {
+        int doubtful = bucket.doubtful();
+        if (doubtful >= 0) {
             remove(bucket, doubtful);
-            return add(bucket, fresh);
+            return add(bucket, peer, network, nowNs);
         }
-        wait(bucket, fresh);
+        bucket.waits(peer, network, nowNs, config.spares());
         return false;
     }
 
-    private void wait(Bucket bucket, Entry fresh) {
-        bucket.spares.removeIf(spare -> spare.peer.equals(fresh.peer));
-        bucket.spares.add(fresh);
-        if (bucket.spares.size() > config.spares()) {
-            bucket.spares.removeFirst();
-        }
+    /** The network of a peer, where it is counted. */
+    private @Nullable IpAddress network(Optional<IpAddress> seenAt) {
+        return seenAt.filter(counted).map(IpAddress::prefix).orElse(null);
     }
 
     /** Whether a peer that is not known yet would come in if it answered. */
     boolean hasPlaceFor(KadPeer peer, Optional<IpAddress> seenAt) {
         Bucket bucket = bucket(peer.key());
-        boolean free =
-                bucket.entries.size() < closest || bucket.entries.stream().anyMatch(entry -> entry.failures > 0);
-        return free
-                && find(bucket.entries, peer.id()) == null
-                && isNotTooMany(
-                        bucket, seenAt.filter(counted).map(IpAddress::prefix).orElse(null));
+        return (bucket.size() < closest || bucket.doubtful() >= 0)
+                && bucket.find(peer.id()) < 0
+                && isNotTooMany(bucket, network(seenAt));
     }
 
     private boolean isNotTooMany(Bucket bucket, @Nullable IpAddress network) {
-        if (network == null) {
-            return true;
-        }
-        long here = bucket.entries.stream()
-                .filter(other -> network.equals(other.network))
-                .count();
-        return here < config.networkInBucket() && networks.getOrDefault(network, 0) < config.networkInAll();
+        return network == null
+                || (bucket.in(network) < config.networkInBucket()
+                        && networks.getOrDefault(network, 0) < config.networkInAll());
     }
 
-    private boolean add(Bucket bucket, Entry entry) {
-        if (!isNotTooMany(bucket, entry.network)) {
+    private boolean add(Bucket bucket, KadPeer peer, @Nullable IpAddress network, long heardNs) {
+        if (!isNotTooMany(bucket, network)) {
             return false;
         }
-        if (entry.network != null) {
-            networks.merge(entry.network, 1, Integer::sum);
+        if (network != null) {
+            networks.merge(network, 1, Integer::sum);
         }
-        bucket.entries.add(entry);
+        bucket.add(peer, network, heardNs);
         size++;
         return true;
     }
 
-    private void remove(Bucket bucket, Entry entry) {
-        bucket.entries.remove(entry);
+    private void remove(Bucket bucket, int at) {
+        IpAddress network = bucket.network(at);
+        bucket.remove(at);
         size--;
-        if (entry.network != null) {
-            networks.computeIfPresent(entry.network, (network, count) -> count == 1 ? null : count - 1);
+        if (network != null) {
+            networks.computeIfPresent(network, (same, count) -> count == 1 ? null : count - 1);
         }
     }
 
     /**
      * A peer has not answered. Where another waits for its place that one has it now; otherwise the peer stays for a while, in case it is
      * us whom nobody answers, but others are not told of it.
+     *
+     * @return whether it has left the table
      */
-    void failed(KadPeer peer) {
+    boolean failed(KadPeer peer) {
         Bucket bucket = bucket(peer.key());
-        bucket.spares.removeIf(spare -> spare.peer.equals(peer));
-        Entry entry = find(bucket.entries, peer.id());
-        if (entry == null) {
-            return;
+        bucket.waitsNoMore(peer);
+        int known = bucket.find(peer.id());
+        if (known < 0) {
+            return false;
         }
-        entry.failures++;
-        if (entry.failures >= config.failures()) {
-            remove(bucket, entry);
+        boolean gone = bucket.failed(known) >= config.failures();
+        if (gone) {
+            remove(bucket, known);
         }
-        while (!bucket.spares.isEmpty()) {
-            Entry next = bucket.spares.removeLast();
-            if (bucket.entries.contains(entry)) {
-                remove(bucket, entry);
+        boolean[] left = {gone};
+        bucket.fill((next, network, heardNs) -> {
+            if (!left[0]) {
+                remove(bucket, known);
+                left[0] = true;
             }
-            if (add(bucket, next)) {
-                return;
-            }
-        }
+            return add(bucket, next, network, heardNs);
+        });
+        return left[0];
     }
 
     /** A peer serves no longer. */
     void remove(KadPeer peer) {
         Bucket bucket = bucket(peer.key());
-        bucket.spares.removeIf(spare -> spare.peer.equals(peer));
-        Entry entry = find(bucket.entries, peer.id());
-        if (entry != null) {
-            remove(bucket, entry);
+        bucket.waitsNoMore(peer);
+        int known = bucket.find(peer.id());
+        if (known >= 0) {
+            remove(bucket, known);
         }
     }
 
@@ -239,25 +186,64 @@ final class RoutingTable {
         return found;
     }
 
+    /** Sorted as they come in: they are few, and a comparator would go to three objects for each comparison. */
     private static void collect(List<Bucket> from, KadKey to, int count, boolean doubtful, List<KadPeer> into) {
-        if (into.size() >= count) {
+        int wanted = count - into.size();
+        if (wanted <= 0) {
             return;
         }
-        List<KadPeer> here = new ArrayList<>(count + 12);
+        KadPeer[] nearest = new KadPeer[wanted];
+        long[] distances = new long[wanted];
+        int found = 0;
         for (Bucket bucket : from) {
-            for (Entry entry : bucket.entries) {
-                if (doubtful || entry.failures == 0) {
-                    here.add(entry.peer);
+            for (int i = 0; i < bucket.size(); i++) {
+                if (!doubtful && bucket.isDoubtful(i)) {
+                    continue;
+                }
+                long distance = to.first() ^ bucket.place(i);
+                int at = found;
+                while (at > 0 && isNearer(to, distance, bucket.peer(i), distances[at - 1], nearest[at - 1])) {
+                    at--;
+                }
+                if (at < wanted) {
+                    found = Math.min(found + 1, wanted);
+                    System.arraycopy(nearest, at, nearest, at + 1, found - at - 1);
+                    System.arraycopy(distances, at, distances, at + 1, found - at - 1);
+                    nearest[at] = bucket.peer(i);
+                    distances[at] = distance;
                 }
             }
         }
-        here.sort((one, other) -> to.compareDistance(one.key(), other.key()));
-        into.addAll(here.subList(0, Math.min(here.size(), count - into.size())));
+        into.addAll(Arrays.asList(nearest).subList(0, found));
+    }
+
+    private static boolean isNearer(KadKey to, long distance, KadPeer peer, long otherDistance, KadPeer other) {
+        int order = Long.compareUnsigned(distance, otherDistance);
+        return order == 0 ? to.compareDistance(peer.key(), other.key()) < 0 : order < 0;
     }
 
     /** Everybody, the farthest first. */
-    List<Entry> entries() {
-        return buckets.stream().flatMap(bucket -> bucket.entries.stream()).toList();
+    List<KadPeer> peers() {
+        return silent(Long.MAX_VALUE);
+    }
+
+    /** Anybody in a bucket. */
+    Optional<KadPeer> somebody(int bucket, RandomGenerator random) {
+        Bucket from = buckets.get(bucket);
+        return from.size() == 0 ? Optional.empty() : Optional.of(from.peer(random.nextInt(from.size())));
+    }
+
+    /** Those who have not been heard since then, the farthest first. */
+    List<KadPeer> silent(long sinceNs) {
+        List<KadPeer> silent = new ArrayList<>();
+        for (Bucket bucket : buckets) {
+            for (int i = 0; i < bucket.size(); i++) {
+                if (bucket.heardNs(i) <= sinceNs) {
+                    silent.add(bucket.peer(i));
+                }
+            }
+        }
+        return silent;
     }
 
     /** Buckets with peers in which nobody has been looked for since then; they count as looked at now. */
@@ -265,12 +251,25 @@ final class RoutingTable {
         List<Integer> stale = new ArrayList<>();
         for (int i = 0; i < buckets.size(); i++) {
             Bucket bucket = buckets.get(i);
-            if (!bucket.entries.isEmpty() && bucket.lookedAtNs <= sinceNs) {
+            if (bucket.size() > 0 && bucket.lookedAtNs <= sinceNs) {
                 bucket.lookedAtNs = nowNs;
                 stale.add(i);
             }
         }
         return stale;
+    }
+
+    /**
+     * A search for ourselves has found these, nearest first, and nobody else is as near: deeper buckets than that of the farthest hold
+     * nobody whom it has not met.
+     */
+    void lookedAround(List<KadPeer> found, long nowNs) {
+        if (found.size() >= closest) {
+            int whole = self.commonBits(found.getLast().key()) + 1;
+            for (int i = whole; i < buckets.size(); i++) {
+                buckets.get(i).lookedAtNs = nowNs;
+            }
+        }
     }
 
     /** Somebody is looked for near this key. */

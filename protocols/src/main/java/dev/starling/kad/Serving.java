@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Answers others from the routing table and from what was left here. */
@@ -25,6 +26,9 @@ final class Serving {
             super(code, null, false, false);
         }
     }
+
+    /** What is said again within that is not written down again. */
+    private static final long WRITTEN_NS = 3600 * 1_000_000_000L;
 
     private static final int MULTIHASH_BYTES_MAX = 80;
     /** Of one peer; a lookup asks each once. */
@@ -61,9 +65,12 @@ final class Serving {
      * The answer; empty where the question has none.
      *
      * @param self where this member is
+     * @param keeper takes what is to outlive this member
      * @throws Refused with a word for counters
      */
-    Optional<KadMessage> answer(KadInput.Asked asked, KadPeer self, long nowNs, long epochMs) throws Refused {
+    Optional<KadMessage> answer(
+            KadInput.Asked asked, KadPeer self, long nowNs, long epochMs, Consumer<? super Left> keeper)
+            throws Refused {
         KadMessage question = asked.question();
         if (question.key().isEmpty()) {
             throw new Refused("no-key");
@@ -73,12 +80,38 @@ final class Serving {
         }
         return switch (question.type()) {
             case FIND_NODE, GET_VALUE, GET_PROVIDERS -> Optional.of(found(asked, self, nowNs));
-            case PUT_VALUE -> Optional.of(keep(asked, nowNs, epochMs));
+            case PUT_VALUE -> {
+                if (keep(asked, nowNs, nowNs, epochMs)) {
+                    keeper.accept(new Left(question, asked.from(), asked.seenAt(), epochMs));
+                }
+                yield Optional.of(question);
+            }
             case ADD_PROVIDER -> {
-                provide(asked, nowNs);
+                if (provide(asked, nowNs)) {
+                    keeper.accept(new Left(question, asked.from(), asked.seenAt(), epochMs));
+                }
                 yield Optional.empty();
             }
         };
+    }
+
+    /** Takes back what was left with an earlier life, if it still holds. */
+    void restore(Left left, long lifeNs, long nowNs, long epochMs) {
+        // A clock that was set back makes nothing younger than it can be.
+        long ageNs = Math.max(0, epochMs - left.epochMs()) * 1_000_000;
+        if (ageNs < 0 || ageNs >= lifeNs) {
+            return;
+        }
+        KadInput.Asked asked = new KadInput.Asked(0, left.from(), left.seenAt(), left.what(), Optional.empty());
+        try {
+            if (left.what().type() == KadMessage.Type.PUT_VALUE) {
+                keep(asked, nowNs - ageNs, nowNs, epochMs);
+            } else if (left.what().type() == KadMessage.Type.ADD_PROVIDER) {
+                provide(asked, nowNs - ageNs);
+            }
+        } catch (Refused noLonger) {
+            // Such as a name that has run out meanwhile.
+        }
     }
 
     /** What is known here. */
@@ -92,7 +125,8 @@ final class Serving {
         asked.named().map(reachable).filter(peer -> !peer.addresses().isEmpty()).ifPresent(closer::add);
         int special = closer.size();
         for (KadPeer peer : table.closest(KadKey.of(key), closest)) {
-            if (!peer.id().equals(asked.from()) && !closer.subList(0, special).contains(peer)) {
+            if (!peer.is(asked.from())
+                    && (special == 0 || !closer.subList(0, special).contains(peer))) {
                 closer.add(peer);
             }
         }
@@ -105,7 +139,13 @@ final class Serving {
         };
     }
 
-    private KadMessage keep(KadInput.Asked asked, long nowNs, long epochMs) throws Refused {
+    /**
+     * Keeps a value.
+     *
+     * @param sinceNs when it was left
+     * @return whether it is news
+     */
+    private boolean keep(KadInput.Asked asked, long sinceNs, long nowNs, long epochMs) throws Refused {
         Optional<KadRecord> record = asked.question().record();
         if (record.isEmpty() || !record.get().key().equals(asked.question().key())) {
             throw new Refused("no-record");
@@ -121,16 +161,18 @@ final class Serving {
         if (held.isPresent() && !held.get().equals(value) && !validators.isBetter(key, value, held.get())) {
             throw new Refused("older-value");
         }
+        boolean again = held.isPresent() && held.get().equals(value) && values.isSince(key, sinceNs - WRITTEN_NS);
+        long receivedMs = epochMs - (nowNs - sinceNs) / 1_000_000;
         KadRecord fresh =
-                new KadRecord(key, value, Instant.ofEpochMilli(epochMs).toString());
-        if (!values.put(fresh, asked.from(), nowNs)) {
+                new KadRecord(key, value, Instant.ofEpochMilli(receivedMs).toString());
+        if (!values.put(fresh, asked.from(), sinceNs)) {
             throw new Refused("no-room");
         }
-        return asked.question();
+        return !again;
     }
 
-    /** Nobody speaks for others. */
-    private void provide(KadInput.Asked asked, long nowNs) throws Refused {
+    /** Nobody speaks for others. Returns whether it is news. */
+    private boolean provide(KadInput.Asked asked, long nowNs) throws Refused {
         if (asked.question().key().length() > MULTIHASH_BYTES_MAX) {
             throw new Refused("no-multihash");
         }
@@ -141,8 +183,10 @@ final class Serving {
             throw new Refused("not-the-provider");
         }
         Optional<IpAddress> network = asked.seenAt().map(IpAddress::prefix);
+        boolean again = providers.isSince(asked.question().key(), asked.from(), nowNs - WRITTEN_NS);
         if (!providers.add(asked.question().key(), reachable.apply(provider.get()), network, nowNs)) {
             throw new Refused("no-room");
         }
+        return !again;
     }
 }

@@ -41,6 +41,12 @@ final class Values {
         return found == null || found.untilNs <= nowNs ? Optional.empty() : Optional.of(found.record);
     }
 
+    /** Whether what is kept under the key was left after that moment. */
+    boolean isSince(Bytes key, long sinceNs) {
+        Held found = held.get(KadKey.of(key));
+        return found != null && found.untilNs - config.lifeNs() > sinceNs;
+    }
+
     /** Whether it is kept now; the caller has found it better than what was there. */
     boolean put(KadRecord record, PeerId sender, long nowNs) {
         KadKey place = KadKey.of(record.key());

@@ -1,6 +1,7 @@
 package dev.starling.mux;
 
 import dev.starling.core.Env;
+import dev.starling.tables.TokenBucket;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Our pings, which measure the round trip and whether the remote side lives, and our answers to its pings. */
 final class YamuxPings {
-    private static final long SECOND = 1_000_000_000L;
 
     /** What a ping of ours is for. */
     private enum Purpose {
@@ -44,8 +44,8 @@ final class YamuxPings {
     private long heardNs;
     private long roomNs;
     private long rttNs = -1;
-    /** When the burst of answers is whole again. */
-    private long answersDebtNs;
+    /** Made for the first question: most connections never see one. */
+    private @Nullable TokenBucket answersRate;
 
     YamuxPings(YamuxConfig.Pings config) {
         this.config = config;
@@ -59,7 +59,6 @@ final class YamuxPings {
     void begin(long nowNs) {
         heardNs = nowNs;
         roomNs = nowNs;
-        answersDebtNs = nowNs;
         nextNs = nowNs;
         tick(nowNs);
     }
@@ -126,12 +125,14 @@ final class YamuxPings {
 
     /** A ping has come; false if it is not to be answered, being one too many in a short time. */
     boolean question(long value, long nowNs) {
-        long costNs = SECOND / config.pongsPerSecond();
-        long debtNs = Math.max(answersDebtNs, nowNs);
-        if (debtNs - nowNs > costNs * (config.pongsBurst() - 1) || answersFull()) {
+        TokenBucket rate = answersRate;
+        if (rate == null) {
+            rate = TokenBucket.perSecond(config.pongsPerSecond(), config.pongsBurst());
+            answersRate = rate;
+        }
+        if (answersFull() || !rate.take(1, nowNs)) {
             return false;
         }
-        answersDebtNs = debtNs + costNs;
         ArrayDeque<Long> due = answers;
         if (due == null) {
             due = new ArrayDeque<>(1);

@@ -61,7 +61,11 @@ public enum RelayCodec {
     /** The encoded message, without its length before it. */
     public Bytes encode(RelayMessage message) {
         ProtoWriter out = new ProtoWriter().number(1, kinds.indexOf(message.kind()));
-        message.peer().ifPresent(peer -> out.message(2, new ProtoWriter().bytes(1, peer.bytes())));
+        message.peer().ifPresent(peer -> {
+            ProtoWriter about = new ProtoWriter().bytes(1, peer.bytes());
+            message.addresses().forEach(address -> about.bytes(2, address.bytes()));
+            out.message(2, about);
+        });
         if (reservationField > 0) {
             message.reservation().ifPresent(reservation -> out.message(reservationField, reservation(reservation)));
         }
@@ -90,6 +94,7 @@ public enum RelayCodec {
     public RelayMessage decode(Bytes encoded) {
         RelayMessage.@Nullable Kind kind = null;
         Optional<PeerId> peer = Optional.empty();
+        List<Multiaddr> addresses = new ArrayList<>();
         Optional<Reservation> reservation = Optional.empty();
         CircuitLimit limit = CircuitLimit.NONE;
         RelayStatus status = RelayStatus.UNKNOWN;
@@ -99,7 +104,7 @@ public enum RelayCodec {
             if (field == 1) {
                 kind = kind(in.number());
             } else if (field == 2) {
-                peer = peer(in.message());
+                peer = peer(in.message(), addresses);
             } else if (field == reservationField) {
                 reservation = Optional.of(reservation(in.message()));
             } else if (field == limitField) {
@@ -114,7 +119,7 @@ public enum RelayCodec {
         if (kind == CONNECT && peer.isEmpty()) {
             throw new IllegalArgumentException("a CONNECT names no peer");
         }
-        return new RelayMessage(kind, peer, reservation, limit, kind == STATUS ? status : RelayStatus.OK);
+        return new RelayMessage(kind, peer, addresses, reservation, limit, kind == STATUS ? status : RelayStatus.OK);
     }
 
     private RelayMessage.Kind kind(long number) {
@@ -124,11 +129,13 @@ public enum RelayCodec {
         return kinds.get((int) number);
     }
 
-    private static Optional<PeerId> peer(ProtoReader in) {
+    private static Optional<PeerId> peer(ProtoReader in, List<Multiaddr> addresses) {
         Optional<PeerId> id = Optional.empty();
         while (in.next()) {
-            if (in.field() == 1) {
-                id = Optional.of(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)));
+            switch (in.field()) {
+                case 1 -> id = Optional.of(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)));
+                case 2 -> address(in.bytes(MESSAGE_BYTES_MAX), addresses);
+                default -> in.skip();
             }
         }
         return id;

@@ -12,7 +12,8 @@ import java.util.Map;
  * @param peer one peer
  * @param protocol all streams of one protocol
  * @param protocolOfPeer the streams of one protocol with one peer
- * @param named the same for some protocols by their ids; ping has a limit of its own (ping.md: at most two streams of a peer)
+ * @param named the same for some protocols by their ids; ping has a limit of its own. ping.md asks peers to keep to
+ *     two streams, but those that ended may still count here, and js-libp2p pings beside its users
  * @param connection one connection with its streams
  * @param stream one stream
  */
@@ -38,7 +39,7 @@ public record ResourceLimits(
             new Limit(Count.ANY_NUMBER, new Count(64, 128, 256), 16 * MIB),
             new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, 32 * MIB),
             new Limit(Count.ANY_NUMBER, new Count(1, 1, 1), 16 * MIB),
-            Map.of(PingResponder.PROTOCOL, new Limit(Count.ANY_NUMBER, new Count(2, 64, 66), MIB)));
+            Map.of(PingResponder.PROTOCOL, new Limit(Count.ANY_NUMBER, new Count(8, 64, 72), MIB)));
 
     private static final ResourceLimits PER_GIB = new ResourceLimits(
             new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), GIB),

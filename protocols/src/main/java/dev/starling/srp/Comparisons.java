@@ -92,6 +92,7 @@ final class Comparisons {
 
     /** A packet was new: for a while neighbours are compared with often. */
     void active() {
+        context.busy();
         if (!context.config.repair().antiEntropy()) {
             return;
         }

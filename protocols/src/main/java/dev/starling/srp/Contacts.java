@@ -39,8 +39,6 @@ final class Contacts {
 
     /** Of the connections that are accepted beyond those sought, one network has at most half. */
     private static final int NETWORK_SHARE = 2;
-    /** How long a proven endpoint has to stay silent before another one takes its place. */
-    private static final long MOVE_AFTER_NS = 3 * SECOND;
 
     /**
      * A ping that waits for its pong.
@@ -48,9 +46,6 @@ final class Contacts {
      * @param small whether it had no room to tell our groups
      */
     private record PendingPing(Endpoint to, int socket, boolean bootstrap, boolean small) {}
-
-    /** Another endpoint that has proven itself for a peer which is proven elsewhere. */
-    private record Alternative(Endpoint endpoint, int socket, int natBits, long sinceNs) {}
 
     /** What others do about connections. */
     interface Listener {
@@ -65,6 +60,9 @@ final class Contacts {
         /** A peer has enough connections and wants none of ours. */
         void refused(Bytes peerId);
 
+        /** Others see us at another address than before. */
+        void seenElsewhere();
+
         /** A peer has told the hash of its whole cache. */
         void summaryHash(KnownPeer peer, Bytes hash);
     }
@@ -73,7 +71,7 @@ final class Contacts {
     private final Listener listener;
     final Memberships memberships;
     private final ExpiringMap<String, PendingPing> pending;
-    private final ExpiringMap<Bytes, Alternative> alternatives = new ExpiringMap<>(256);
+    private final Moves moves;
     private final ExpiringMap<Endpoint, Boolean> challenged;
     private long heartbeatNs = Env.NEVER;
     private @Nullable Reflection reflection;
@@ -82,6 +80,7 @@ final class Contacts {
         this.context = context;
         this.listener = listener;
         memberships = new Memberships(context);
+        moves = new Moves(context);
         int peers = context.config.limits().peers();
         pending = new ExpiringMap<>(Math.max(PENDING_MAX, peers));
         challenged = new ExpiringMap<>(Math.max(CHALLENGED_MAX, peers));
@@ -103,7 +102,7 @@ final class Contacts {
     boolean alive(KnownPeer peer) {
         return peer.direct()
                 && peer.heardSince(context.now() - 4 * context.config.timers().keepalive())
-                && peer.unanswered < SUSPECT_AFTER;
+                && (peer.unanswered < SUSPECT_AFTER || peer.elsewhere != null);
     }
 
     /** A connection ping, by which peers get to know each other; {@code pingId} comes back in the pong. */
@@ -165,6 +164,13 @@ final class Contacts {
         }
     }
 
+    /** Shows all peers from where we speak now: those that see us elsewhere send there as well from then on. */
+    void tellWhere() {
+        if (context.ready()) {
+            context.peers.where(KnownPeer::direct).forEach(this::heartbeat);
+        }
+    }
+
     void onPing(int socket, Endpoint from, SrpPacket packet, SrpBody.Ping ping) {
         if (ping.requesterPeerId().equals(context.selfId)) {
             context.reject(SrpRejection.SELF);
@@ -181,7 +187,7 @@ final class Contacts {
             }
             known.lonely = Memberships.lonely(packet);
             if (!isReflection && !isConnection && !known.starling) {
-                learnInterval(known);
+                known.learnInterval(context.now(), context.config.timers().heartbeat());
             }
         }
         boolean newcomer = known == null || !known.direct() || !known.endpoint.equals(from);
@@ -213,8 +219,12 @@ final class Contacts {
             return false;
         }
         challenged.expire(context.now());
-        int max =
-                context.config.limits().degreeMax() * (NatType.hard(natOfNewcomer) || memberships.needed(ping) ? 2 : 1);
+        int max = context.config.limits().degreeMax();
+        if (memberships.needed(ping)) {
+            max *= 2;
+        } else if (NatType.hard(natOfNewcomer)) {
+            max += max / 2;
+        }
         if (memberships.seeks(Groups.idOf(ping))) {
             max += Memberships.COMPANIONS;
         }
@@ -233,17 +243,6 @@ final class Contacts {
         Endpoint seen = context.publicEndpoint;
         return (local != null && local.ip().prefix().equals(prefix))
                 || (seen != null && seen.ip().prefix().equals(prefix));
-    }
-
-    /** A reference peer drops a peer that is silent for one of its own periods: keep ahead of it (§4 M). */
-    private void learnInterval(KnownPeer peer) {
-        if (peer.plainPingNs != Long.MIN_VALUE) {
-            long interval = context.now() - peer.plainPingNs;
-            long wanted =
-                    Math.clamp(interval * 2 / 5, SECOND, context.config.timers().heartbeat());
-            peer.heartbeatNs = peer.heartbeatNs == 0 ? wanted : Math.min(peer.heartbeatNs, wanted);
-        }
-        peer.plainPingNs = context.now();
     }
 
     private void answer(
@@ -340,6 +339,9 @@ final class Contacts {
                 listener.refused(pong.responderPeerId());
                 return;
             }
+            if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
+                listener.seenElsewhere();
+            }
             proven(socket, from, packet, pong, ping);
             return;
         }
@@ -357,6 +359,17 @@ final class Contacts {
         tellHash(known, pong);
     }
 
+    private boolean isElsewhere(SrpBody.Pong pong) {
+        Reflection current = reflection;
+        IpAddress address = pong.address();
+        Integer port = pong.port();
+        return current != null
+                && address != null
+                && port != null
+                && port > 0
+                && current.isElsewhere(new Endpoint(address, port));
+    }
+
     private void proven(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping) {
         KnownPeer peer = admit(pong.responderPeerId(), from, true);
         if (peer == null) {
@@ -370,9 +383,7 @@ final class Contacts {
         Integer nat = pong.natType();
         int natBits = nat != null && NatType.valid(nat) ? nat : peer.natBits;
         if (peer.direct() && !peer.endpoint.equals(from)) {
-            // Proven elsewhere: ask there first, and move only when nobody answers.
-            alternatives.put(
-                    peer.id, new Alternative(from, socket, natBits, context.now()), context.now() + 10 * SECOND);
+            moves.seen(peer, from, socket, natBits);
             heartbeat(peer);
             return;
         }
@@ -389,6 +400,7 @@ final class Contacts {
         peer.proxyId = null;
         heard(peer, packet);
         if (first) {
+            peer.directNs = peer.provenNs;
             context.emit(new SrpEvent.Connected(peer.id, from, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
             listener.connected(peer);
             if (context.natBits != 0 && !Boolean.TRUE.equals(pong.isConnection())) {
@@ -476,16 +488,10 @@ final class Contacts {
     }
 
     private void beat(KnownPeer peer, long now) {
-        Alternative other = alternatives.get(peer.id, now);
-        if (other != null && now - other.sinceNs() >= MOVE_AFTER_NS) {
-            alternatives.remove(peer.id, now);
-            if (!peer.heardSince(other.sinceNs())) {
-                context.peers.move(peer, other.endpoint(), other.socket());
-                peer.provenNs = other.sinceNs();
-                peer.natBits = other.natBits();
-                context.emit(
-                        new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
-            }
+        if (moves.isDone(peer)) {
+            alive(peer, peer.provenNs);
+            context.emit(
+                    new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
         }
         int missed = peer.unanswered;
         long expiry = context.config.timers().peerExpiry();
@@ -493,10 +499,13 @@ final class Contacts {
             drop(peer);
             return;
         }
-        long period = peer.heartbeatNs == 0 ? context.config.timers().heartbeat() : peer.heartbeatNs;
+        // Where the other side has lost the answer that proved us, it learns of the connection by our first heartbeats.
+        boolean young = now - peer.directNs < 3 * context.config.timers().heartbeat();
+        boolean calm = peer.starling && peer.heartbeatNs == 0 && !young && context.isCalm();
+        long period = peer.period(context.config.timers().heartbeat(), calm, context.selfId);
         boolean silent = now - peer.heardNs >= period || now - peer.sentNs >= period;
         // Datagrams from its address may be forged: even the busiest peer has to show now and then that it is there.
-        boolean unproven = now - peer.provenNs >= expiry / 4;
+        boolean unproven = now - peer.provenNs >= expiry / (calm ? 2 : 4);
         if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
             heartbeat(peer);
         }
@@ -572,7 +581,7 @@ final class Contacts {
             drop(peer);
         }
         pending.clear();
-        alternatives.clear();
+        moves.forgetAll();
         challenged.clear();
     }
 }

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What this peer knows of another one. Mutable; lives in the {@link PeerTable}. */
 final class KnownPeer {
+    private static final long SECOND = 1_000_000_000L;
+    /** 25 s of a heartbeat of 15; some routers forget after 30. */
+    private static final int CALM_SIXTEENTHS = 27;
+
     enum State {
         /** Heard of, or asked for a sign of life. */
         KNOWN,
@@ -24,6 +28,10 @@ final class KnownPeer {
     Endpoint endpoint;
     /** The local socket that reaches it. */
     int socket = SrpMachine.MAIN;
+
+    /** Where it has proven to be as well, while it is not known whether it is still at {@link #endpoint}; what it is sent goes to both. */
+    @Nullable
+    Endpoint elsewhere;
 
     State state = State.KNOWN;
     int natBits;
@@ -40,6 +48,8 @@ final class KnownPeer {
     long sentNs = Long.MIN_VALUE;
     /** When it last returned an unpredictable value from {@link #endpoint}; anything else may be forged. */
     long provenNs = Long.MIN_VALUE;
+    /** Since when it is {@link State#DIRECT}. */
+    long directNs;
     /** When it was last asked for that. */
     long beatNs = Long.MIN_VALUE;
     /** When it last sent a plain ping, and how often it wants to hear from us. */
@@ -89,6 +99,27 @@ final class KnownPeer {
 
     boolean heardSince(long ns) {
         return heardNs != Long.MIN_VALUE && heardNs >= ns;
+    }
+
+    /** A reference peer drops a peer that is silent for one of its own periods: keep ahead of it (§4 M). */
+    void learnInterval(long now, long usualNs) {
+        if (plainPingNs != Long.MIN_VALUE) {
+            long wanted = Math.clamp((now - plainPingNs) * 2 / 5, SECOND, usualNs);
+            heartbeatNs = heartbeatNs == 0 ? wanted : Math.min(heartbeatNs, wanted);
+        }
+        plainPingNs = now;
+    }
+
+    /**
+     * After how long it is asked for a sign of life. While nobody publishes it is left alone as long as routers keep their doors open. One exchange is enough for
+     * two, so they take turns, as both have to prove now and then where they are.
+     */
+    long period(long usualNs, boolean calm, Bytes selfId) {
+        if (!calm) {
+            return heartbeatNs == 0 ? usualNs : heartbeatNs;
+        }
+        int turn = provenNs < heardNs ? 0 : selfId.compareTo(id) < 0 ? 2 : 3;
+        return usualNs * (CALM_SIXTEENTHS + turn) / 16;
     }
 
     /** Whether it is in this group, as far as it has told. */

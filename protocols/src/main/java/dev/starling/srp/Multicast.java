@@ -50,8 +50,7 @@ final class Multicast {
                 context.reject(SrpRejection.PEER_QUOTA, peer.endpoint.toString());
                 continue;
             }
-            if (context.send(peer.endpoint, peer.socket, packet.type(), data, priority)) {
-                peer.sentNs = context.now();
+            if (context.send(peer, packet.type(), data, priority)) {
                 sent++;
                 if (packet.type() == SrpType.PUBLISH) {
                     silence.sent(peer);

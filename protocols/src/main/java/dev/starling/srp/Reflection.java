@@ -67,6 +67,9 @@ final class Reflection {
 
     private final SrpContext context;
     private final Outcome outcome;
+    private final MappedDoor door;
+    private int seenBits;
+    private @Nullable Endpoint seen;
     private final Deadlines<Timer> timers = new Deadlines<>(Timer.class);
     private final Map<String, Reflector> asked = new LinkedHashMap<>();
     private Stage stage = Stage.IDLE;
@@ -80,6 +83,7 @@ final class Reflection {
     Reflection(SrpContext context, Outcome outcome) {
         this.context = context;
         this.outcome = outcome;
+        door = new MappedDoor(context);
     }
 
     long deadlineNs() {
@@ -98,11 +102,40 @@ final class Reflection {
     void restart() {
         stage = Stage.IDLE;
         attempt = 1;
+        seen = null;
         waitingSinceNs = context.now();
         asked.clear();
         timers.clear(Timer.RESEND);
         timers.clear(Timer.END);
         start();
+    }
+
+    /** A router has mapped a port to the main socket; null for no longer. */
+    void mapped(@Nullable Endpoint outer) {
+        door.mapped(outer);
+        tell();
+    }
+
+    /** What others see counts, unless they get in at a port that the router has mapped. */
+    private void tell() {
+        Endpoint own = seen;
+        if (own == null) {
+            return;
+        }
+        Endpoint open = door.open();
+        if (open == null) {
+            outcome.reachable(seenBits, own);
+            door.tryOut(own);
+        } else {
+            outcome.reachable(NatType.UNRESTRICTED.bits(), open);
+        }
+    }
+
+    /** Whether a peer sees us at another place than the others did; where each sees another port, the address counts. */
+    boolean isElsewhere(Endpoint now) {
+        Endpoint before = seen;
+        return before != null
+                && (!now.ip().equals(before.ip()) || (!NatType.hard(seenBits) && now.port() != before.port()));
     }
 
     boolean idle() {
@@ -252,6 +285,12 @@ final class Reflection {
         if (id == null || address == null || port == null || port < 1) {
             return false;
         }
+        if (door.isAnswered(socket, from, pong)) {
+            if (door.open() != null) {
+                tell();
+            }
+            return true;
+        }
         Reflector target = first;
         if (stage == Stage.PROBING && target != null && id.equals(target.id)) {
             if (socket == SrpMachine.PROBE && from.equals(target.endpoint)) {
@@ -307,8 +346,12 @@ final class Reflection {
         attempt = 1;
         waitingSinceNs = Env.NEVER;
         Endpoint own = Observations.publicEndpoint(answers);
-        outcome.reachable(
-                NatType.bits(doubtful ? mappingByPort(own) : Observations.mapping(answers), filtering(own)), own);
+        seenBits = NatType.bits(doubtful ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
+        if (seen != null && !own.ip().equals(seen.ip())) {
+            door.mapped(null);
+        }
+        seen = own;
+        tell();
     }
 
     private Mapping mappingByPort(Endpoint own) {

@@ -30,7 +30,8 @@ final class Silence {
 
     /** Whether packets may go to the peer: it is alive and owes no answer. */
     boolean hears(KnownPeer peer) {
-        boolean owes = peer.unheard >= ASKED_AFTER
+        boolean owes = peer.elsewhere == null
+                && peer.unheard >= ASKED_AFTER
                 && peer.heardNs <= peer.unheardFromNs
                 && context.now() - peer.wordAskedNs >= PATIENCE_NS;
         return !owes && contacts.alive(peer);

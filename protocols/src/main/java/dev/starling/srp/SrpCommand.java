@@ -72,6 +72,16 @@ public sealed interface SrpCommand {
     /** Forget the peers and find out the NAT again, as after a change of network. */
     record Reconnect() implements SrpCommand {}
 
+    /** The networks that this machine is in have changed: the peers are told at once where we are, and nobody is forgotten. */
+    record Moved() implements SrpCommand {}
+
+    /**
+     * A router has mapped a port to the main socket, or does so no longer. Others are told of it once somebody has come in there.
+     *
+     * @param outer where strangers reach it, or null
+     */
+    record Mapped(@Nullable Endpoint outer) implements SrpCommand {}
+
     /** Stop: what may leave at once still does; from then on every input is ignored and nothing more is sent. */
     record Stop() implements SrpCommand {}
 }

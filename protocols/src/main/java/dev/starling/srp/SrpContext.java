@@ -58,6 +58,7 @@ final class SrpContext {
     @Nullable
     Endpoint probeLocal;
 
+    private long busyNs = Long.MIN_VALUE;
     long startedNs;
 
     /** When the latest packet was stored, milliseconds since 1970. */
@@ -124,6 +125,16 @@ final class SrpContext {
 
     long now() {
         return env().nowNs();
+    }
+
+    /** A new packet has come or was made. */
+    void busy() {
+        busyNs = now();
+    }
+
+    /** Whether nobody has published for a while. */
+    boolean isCalm() {
+        return busyNs == Long.MIN_VALUE || now() - busyNs >= 2 * config.timers().keepalive();
     }
 
     long epochMs() {
@@ -220,8 +231,17 @@ final class SrpContext {
 
     /** Sends to a known peer from the socket that reaches it. */
     boolean send(KnownPeer to, SrpPacket packet, SendClass priority) {
+        return send(to, packet.type(), SrpCodec.encode(packet), priority);
+    }
+
+    /** The same for bytes that go to several. */
+    boolean send(KnownPeer to, SrpType type, byte[] data, SendClass priority) {
         to.sentNs = now();
-        return send(to.endpoint, to.socket, packet, priority);
+        Endpoint elsewhere = to.elsewhere;
+        if (elsewhere != null && type != SrpType.PING) {
+            send(elsewhere, to.socket, type, data, priority);
+        }
+        return send(to.endpoint, to.socket, type, data, priority);
     }
 
     /**

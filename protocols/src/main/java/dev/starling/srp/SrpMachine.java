@@ -7,6 +7,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
+import dev.starling.nat.Lull;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.Lifetime;
@@ -68,6 +69,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Rates strangers;
     private final Rates connected;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
+    /** A heartbeat to all is cheap, and a chat pauses often. */
+    private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
+
     private boolean stopped;
     private long lastHeardNs;
 
@@ -150,6 +154,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         public void summaryHash(KnownPeer peer, Bytes hash) {
             comparisons.summaryHash(peer, hash);
         }
+
+        @Override
+        public void seenElsewhere() {
+            lull.wasReal();
+            reflection.start();
+        }
     }
 
     @Override
@@ -212,6 +222,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Fetch(Bytes packetId) -> gaps.fetch(packetId);
             case SrpCommand.Answer answer -> queries.answer(answer);
             case SrpCommand.Reconnect() -> reconnect();
+            case SrpCommand.Moved() -> contacts.tellWhere();
+            case SrpCommand.Mapped(Endpoint outer) -> reflection.mapped(outer);
             case SrpCommand.Stop() -> {
                 contacts.farewell();
                 stopped = true;
@@ -298,6 +310,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCodec.Decoded.Ok(SrpPacket decoded, int consumed) -> packet = decoded;
             case SrpCodec.Decoded.Refused(SrpRejection reason, String detail) -> {
                 context.reject(reason, detail);
+                if (reason == SrpRejection.PORT_OPENER) {
+                    traversal.reached(socket, from);
+                }
                 return;
             }
         }
@@ -312,6 +327,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
         context.counters.received(packet.type());
         lastHeardNs = context.now();
+        lull.heard(lastHeardNs);
         if (sender != null && sender.direct()) {
             contacts.alive(sender, context.now());
         }
@@ -388,6 +404,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             bootstraps.again();
             reflection.start();
         }
+        if (lull.begins(context.now())) {
+            contacts.tellWhere();
+        }
         bootstraps.tick();
         contacts.tick();
         reflection.tick();
@@ -410,6 +429,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
         long next = Math.min(context.queue.nextNs(), context.cache.nextExpiryNs());
         next = Math.min(next, Math.min(bootstraps.deadlineNs(), contacts.deadlineNs()));
+        next = Math.min(next, lull.deadlineNs());
         next = Math.min(next, Math.min(reflection.deadlineNs(), traversal.deadlineNs()));
         next = Math.min(next, Math.min(joinHandler.deadlineNs(), publisher.deadlineNs()));
         next = Math.min(next, Math.min(holders.deadlineNs(), comparisons.deadlineNs()));

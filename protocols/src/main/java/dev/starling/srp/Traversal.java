@@ -122,6 +122,18 @@ final class Traversal {
         }
     }
 
+    /** A byte that only opens a port has come to one of the many sockets: this is the one by which the other side is reached. */
+    void reached(int socket, Endpoint from) {
+        if (!pool.owns(socket)) {
+            return;
+        }
+        for (Introduced peer : List.copyOf(attempts.values())) {
+            if (peer.to().equals(from)) {
+                context.probe(from, socket, ping(peer));
+            }
+        }
+    }
+
     /** One byte each: any of them lets a datagram from that port in. */
     private void openPorts(IpAddress ip) {
         RandomPorts ports = new RandomPorts();

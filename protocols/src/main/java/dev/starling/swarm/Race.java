@@ -67,6 +67,9 @@ final class Race extends Alarms.Alarm {
     private final Set<Candidate> seen = new LinkedHashSet<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private int refused;
+    /** Those that may be dialed. */
+    private int taken;
+
     /** Whether public IPv6 is left out in this race; null until the question comes up. */
     private @Nullable Boolean judged;
 
@@ -95,17 +98,22 @@ final class Race extends Alarms.Alarm {
             promote(candidate);
             return;
         }
-        boolean full = seen.size() >= dialer.config().limits().addressesMax();
+        Optional<DialRules.Refusal> refusal = dialer.rules().refusal(candidate.address(), nowNs);
+        if (refusal.isPresent()) {
+            // They take nobody's place: half of a peer's addresses may be for browsers.
+            if (refused < dialer.config().limits().addressesMax()) {
+                seen.add(key);
+                refused++;
+                report(candidate, refusal.get().code(), refusal.get().reason());
+            }
+            return;
+        }
+        boolean full = taken >= dialer.config().limits().addressesMax();
         if (full && (candidate.told() || !dropHearsay())) {
             return;
         }
         seen.add(key);
-        Optional<DialRules.Refusal> refusal = dialer.rules().refusal(candidate.address(), nowNs);
-        if (refusal.isPresent()) {
-            refused++;
-            report(candidate, refusal.get().code(), refusal.get().reason());
-            return;
-        }
+        taken++;
         lane(candidate).candidates.add(candidate);
     }
 
@@ -127,6 +135,7 @@ final class Race extends Alarms.Alarm {
                 if (candidate.told()) {
                     lane.candidates.remove(candidate);
                     seen.remove(key(candidate));
+                    taken--;
                     return true;
                 }
             }

@@ -108,16 +108,13 @@ final class Ranking {
         return (candidate.told() ? 10 : 0) + transport(candidate.address());
     }
 
-    /**
-     * What others reach more often before what they reach less. QUIC has fewer round trips than TCP and still comes after it: on a bad line it may
-     * forget the end of a stream (ADR 27).
-     */
+    /** The fewest round trips until a first byte before more: QUIC takes one, TCP with its upgrade four. What few hosts speak comes last. */
     private static int transport(Multiaddr address) {
         if (address.has(MultiaddrProtocol.WEBTRANSPORT)) {
             return 4;
         }
         if (address.has(MultiaddrProtocol.QUIC_V1)) {
-            return 1;
+            return 0;
         }
         if (address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC)) {
             return 5;
@@ -129,7 +126,7 @@ final class Ranking {
                 || (address.has(MultiaddrProtocol.WS) && address.has(MultiaddrProtocol.TLS))) {
             return 3;
         }
-        return address.has(MultiaddrProtocol.WS) ? 2 : 0;
+        return address.has(MultiaddrProtocol.WS) ? 2 : 1;
     }
 
     private static Family family(Multiaddr address) {

@@ -2,13 +2,16 @@ package dev.starling.autonat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
+import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Identity;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -155,6 +158,22 @@ final class DialTalksTest {
         server.machine.handle(new LayerInput.FromAbove(FirstVersion.answer(verdict)), server);
         client.talk(server);
         assertThat(client.ready).containsExactly(verdict);
+    }
+
+    @Test
+    void who_names_all_addresses_of_a_large_machine_is_heard_to_the_last() {
+        ProtoWriter peer = new ProtoWriter().bytes(1, PEER.bytes());
+        for (int i = 0; i < 40; i++) {
+            peer.bytes(2, ELSEWHERE.bytes());
+        }
+        peer.bytes(2, HOME.bytes());
+        Bytes question = new ProtoWriter()
+                .number(1, 0)
+                .message(2, new ProtoWriter().message(1, peer))
+                .toBytes();
+        End<List<Multiaddr>> server = new End<>(FirstVersion.answering(PEER));
+        server.machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(question)), server);
+        assertThat(server.ready.getFirst()).hasSize(41).endsWith(HOME);
     }
 
     @Test

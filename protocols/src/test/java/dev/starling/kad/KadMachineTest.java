@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multihash;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.kad.value.IpnsName;
@@ -13,9 +15,12 @@ import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Members of a small network, who look for peers, content and values. */
@@ -152,9 +157,9 @@ final class KadMachineTest {
         one.give(new KadInput.Asked(
                 999_999,
                 town.citizen(9).peer.id(),
-                java.util.Optional.empty(),
+                Optional.empty(),
                 KadMessage.put(key, Bytes.utf8("b")),
-                java.util.Optional.empty()));
+                Optional.empty()));
         Town.Citizen reader = town.citizen(50);
         reader.wants(new KadWish.Get(key, 20));
         town.run(10);
@@ -180,9 +185,9 @@ final class KadMachineTest {
         other.give(new KadInput.Asked(
                 999_999,
                 one.peer.id(),
-                java.util.Optional.empty(),
+                Optional.empty(),
                 KadMessage.put(Bytes.utf8("/free/x"), Bytes.utf8("bad")),
-                java.util.Optional.empty()));
+                Optional.empty()));
         assertThat(other.counts).contains("kad-refused-invalid-value");
     }
 
@@ -235,5 +240,117 @@ final class KadMachineTest {
         town.run(5);
         assertThat(one.asked).hasSize(asked);
         assertThat(one.news).noneMatch(news -> news instanceof KadNews.Done || news instanceof KadNews.Failed);
+    }
+
+    @Test
+    void what_was_left_with_a_member_is_there_in_its_next_life_for_as_long_as_it_would_have_been() {
+        town.run(60);
+        Town.Citizen provider = town.citizen(1);
+        provider.wants(new KadWish.Provide(CONTENT));
+        provider.after(5);
+        Bytes key = Bytes.utf8("/free/x");
+        provider.wants(new KadWish.Put(key, Bytes.utf8("a value")));
+        provider.after(5);
+        List<Left> left = town.all().stream()
+                .flatMap(one -> one.left.stream())
+                .collect(Collectors.toMap(one -> one.what().type(), one -> one, (one, other) -> one))
+                .values()
+                .stream()
+                .toList();
+        assertThat(left).hasSize(2);
+
+        Town next = new Town(6, CALM).run(40 * HOUR).settle(1);
+        Town.Citizen again = next.citizen(0);
+        again.give(new KadInput.Kept(left));
+        assertThat(again.machine.kept()).isEqualTo(2);
+        again.wants(new KadWish.FindProviders(CONTENT, 1));
+        assertThat(again.news).contains(new KadNews.Provider(new KadPeer(provider.peer.id(), List.of())));
+        assertThat(((KadNews.Provider) again.news.getFirst()).peer().addresses())
+                .as("they may have changed since")
+                .isEmpty();
+        again.wants(new KadWish.Get(key, 1));
+        assertThat(again.news).contains(new KadNews.Value(Bytes.utf8("a value")));
+
+        Town.Citizen late = new Town(6, CALM).run(49 * HOUR).settle(1).citizen(0);
+        late.give(new KadInput.Kept(left));
+        assertThat(late.machine.kept()).isZero();
+    }
+
+    @Test
+    void what_is_said_again_and_again_is_written_down_once_an_hour() {
+        Town two = new Town(7, CALM).settle(2).run(10);
+        Town.Citizen keeper = two.citizen(0);
+        KadInput.Asked says = new KadInput.Asked(
+                0,
+                two.citizen(1).peer.id(),
+                Optional.empty(),
+                KadMessage.provide(CONTENT, two.citizen(1).peer),
+                Optional.empty());
+        for (int i = 0; i < 100; i++) {
+            keeper.give(says);
+        }
+        assertThat(keeper.left).hasSize(1);
+        two.run(2 * HOUR);
+        keeper.give(says);
+        assertThat(keeper.left).hasSize(2);
+    }
+
+    @Test
+    void whoever_was_cut_off_from_all_others_finds_them_again() {
+        Town small = new Town(8, KadConfig.DEFAULT).settle(6).run(60);
+        Town.Citizen one = small.citizen(0);
+        assertThat(one.machine.members()).isEqualTo(5);
+        small.all().subList(1, 6).forEach(other -> other.dead = true);
+        for (int i = 0; i < 4; i++) {
+            one.wants(new KadWish.Closest(CONTENT));
+            one.after(10);
+        }
+        assertThat(one.machine.members()).isZero();
+        small.all().subList(1, 6).forEach(other -> other.dead = false);
+        small.run(90);
+        assertThat(one.machine.members()).isEqualTo(5);
+    }
+
+    @Test
+    void joining_takes_as_many_questions_however_long_the_world_has_been_there() {
+        assertThat(questions(new Town(9, KadConfig.DEFAULT).run(HOUR)))
+                .isEqualTo(questions(new Town(9, KadConfig.DEFAULT)));
+    }
+
+    private static int questions(Town empty) {
+        return empty.settle(60).run(60).all().stream()
+                .mapToInt(one -> one.asked.size())
+                .sum();
+    }
+
+    @Test
+    void a_part_of_the_table_with_few_peers_is_looked_into_by_the_key_of_one_of_them() {
+        Town small = new Town(10, KadConfig.DEFAULT).settle(1);
+        Town.Citizen one = small.citizen(0);
+        SplittableRandom random = new SplittableRandom(10);
+        List<KadPeer> others = new ArrayList<>();
+        for (int i = 1; i <= 30; i++) {
+            Bytes id = NetworkSize.idNear(one.peer.key(), i <= 25 ? 10 : 9, random);
+            others.add(small.settle(PeerId.of(id), IpAddress.ofIpv4(0x0c000001 + (i << 8))).peer);
+        }
+        one.give(new KadInput.Known(others));
+        small.run(60);
+        one.asked.clear();
+        small.run(15 * 60);
+        assertThat(one.asked)
+                .extracting(KadMessage::key)
+                .containsAnyElementsOf(others.subList(25, 30).stream()
+                        .map(peer -> peer.id().bytes())
+                        .toList());
+    }
+
+    @Test
+    void an_estimate_of_the_network_that_it_has_outgrown_is_given_up() {
+        NetworkSize size = new NetworkSize(20);
+        size.seen(KadKey.of(CONTENT), closest(CONTENT).subList(0, 10));
+        size.known(19);
+        assertThat(size.peers()).hasValue(10);
+        size.known(21);
+        assertThat(size.peers()).isEmpty();
     }
 }

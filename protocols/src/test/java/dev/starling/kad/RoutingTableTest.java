@@ -90,8 +90,7 @@ final class RoutingTableTest {
     @Test
     void tells_of_the_closest_that_it_knows() {
         IntStream.range(0, 3000).forEach(i -> table.heard(peer(i), from(i), i));
-        List<KadPeer> known =
-                table.entries().stream().map(RoutingTable.Entry::peer).toList();
+        List<KadPeer> known = table.peers();
         for (int i = 5000; i < 5050; i++) {
             KadKey target = peer(i).key();
             assertThat(table.closest(target, 20))
@@ -106,5 +105,18 @@ final class RoutingTableTest {
     void knows_no_self() {
         assertThat(table.heard(new KadPeer(Town.id(-1), ADDRESS), from(1), 0)).isFalse();
         assertThat(table.size()).isZero();
+    }
+
+    @Test
+    void a_search_for_oneself_covers_the_buckets_beyond_the_farthest_that_it_has_found() {
+        IntStream.range(0, 3000).forEach(i -> table.heard(peer(i), from(i), i));
+        List<KadPeer> nearest = table.closest(SELF, 20);
+        table.lookedAround(nearest, 50);
+        int whole = SELF.commonBits(nearest.getLast().key());
+        assertThat(table.stale(10, 60))
+                .isEqualTo(IntStream.rangeClosed(0, whole).boxed().toList());
+        // Fewer than are wanted may be all that have answered.
+        table.lookedAround(nearest.subList(0, 5), 100);
+        assertThat(table.stale(80, 120)).hasSizeGreaterThan(whole + 1);
     }
 }

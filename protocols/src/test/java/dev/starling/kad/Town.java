@@ -101,6 +101,7 @@ final class Town {
         final List<KadNews> news = new ArrayList<>();
         final List<String> counts = new ArrayList<>();
         final List<KadMessage> asked = new ArrayList<>();
+        final List<Left> left = new ArrayList<>();
         boolean dead;
         private long tickNs = NEVER;
         private long next;
@@ -149,6 +150,7 @@ final class Town {
                 case KadOutput.Answer(long token, KadMessage answer) -> answered(token, Optional.of(answer), false);
                 case KadOutput.NoAnswer(long token, boolean refused) -> answered(token, Optional.empty(), refused);
                 case KadOutput.Tell(long quest, KadNews told) -> news.add(told);
+                case KadOutput.Keep(Left something) -> left.add(something);
                 case KadOutput.Count(String name) -> counts.add(name);
             }
         }

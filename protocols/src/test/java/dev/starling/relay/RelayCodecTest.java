@@ -42,11 +42,12 @@ final class RelayCodecTest {
         for (RelayMessage message : List.of(
                 RelayMessage.reserve(),
                 RelayMessage.granted(reservation, LIMIT),
-                RelayMessage.connect(PEER, CircuitLimit.NONE),
+                RelayMessage.connect(PEER, CircuitLimit.NONE, List.of()),
                 RelayMessage.answer(RelayStatus.CONNECTION_FAILED, CircuitLimit.NONE))) {
             assertThat(RelayCodec.HOP.decode(RelayCodec.HOP.encode(message))).isEqualTo(message);
         }
-        RelayMessage called = RelayMessage.connect(PEER, LIMIT);
+        RelayMessage called =
+                RelayMessage.connect(PEER, LIMIT, List.of(Multiaddr.parse("/ip4/11.0.1.1/udp/4001/quic-v1")));
         assertThat(RelayCodec.STOP.decode(RelayCodec.STOP.encode(called))).isEqualTo(called);
         assertThat(reservation.voucher().orElseThrow().verify(Reservation.VOUCHER_DOMAIN))
                 .isTrue();

@@ -84,7 +84,7 @@ final class RelayTalkTest {
 
     @Test
     void bytes_right_behind_the_answer_belong_to_the_connection() {
-        RelayTalk talk = RelayTalk.asking(RelayCodec.HOP, RelayMessage.connect(PEER, CircuitLimit.NONE));
+        RelayTalk talk = RelayTalk.asking(RelayCodec.HOP, RelayMessage.connect(PEER, CircuitLimit.NONE, List.of()));
         talk.handle(new LayerInput.Begin(), env);
         said.clear();
         hears(talk, followedBy(ok(), "hello"));
@@ -96,7 +96,8 @@ final class RelayTalkTest {
     void a_message_may_come_byte_by_byte() {
         RelayTalk talk = RelayTalk.answering(RelayCodec.STOP);
         talk.handle(new LayerInput.Begin(), env);
-        ByteBuffer message = RelayTalk.framed(RelayCodec.STOP, RelayMessage.connect(PEER, CircuitLimit.NONE));
+        ByteBuffer message =
+                RelayTalk.framed(RelayCodec.STOP, RelayMessage.connect(PEER, CircuitLimit.NONE, List.of()));
         while (message.hasRemaining()) {
             hears(talk, ByteBuffer.wrap(new byte[] {message.get()}));
         }
@@ -105,7 +106,7 @@ final class RelayTalkTest {
 
     @Test
     void an_answer_that_is_not_ok_names_its_code() {
-        RelayTalk talk = RelayTalk.asking(RelayCodec.HOP, RelayMessage.connect(PEER, CircuitLimit.NONE));
+        RelayTalk talk = RelayTalk.asking(RelayCodec.HOP, RelayMessage.connect(PEER, CircuitLimit.NONE, List.of()));
         talk.handle(new LayerInput.Begin(), env);
         said.clear();
         hears(

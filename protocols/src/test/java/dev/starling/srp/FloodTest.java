@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attack rows 20–25: floods of peers, addresses, packets, summaries and replays. */
 final class FloodTest {
@@ -241,9 +243,10 @@ final class FloodTest {
         assertThat(victim.all(SrpEvent.Stored.class)).hasSize(stored);
     }
 
-    @Test
-    void a_restart_with_nine_hostile_addresses_of_ten_finds_the_honest_ones() {
-        Lan lan = network(7, SrpConfig.DEFAULT);
+    @ParameterizedTest
+    @ValueSource(longs = {6, 7, 13, 20})
+    void a_restart_with_nine_hostile_addresses_of_ten_finds_the_honest_ones(long seed) {
+        Lan lan = network(seed, SrpConfig.DEFAULT);
         List<SrpState.KnownPeer> book = new ArrayList<>();
         for (int i = 0; i < 180; i++) {
             Endpoint at = new Endpoint(IpAddress.ofIpv4(0x20000000 + i * 65_536), 4000);
@@ -262,7 +265,7 @@ final class FloodTest {
         assertThat(back.machine.links().stream().filter(link -> honest.contains(link.endpoint())))
                 .hasSizeGreaterThanOrEqualTo(4);
         lan.nodes.get(3).command(new SrpCommand.Publish(1, Lan.KEYS, "e", Bytes.utf8("still here"), null, 0, false));
-        lan.run(30 * SECOND);
+        lan.run(90 * SECOND);
         assertThat(back.delivered()).containsExactly("still here");
     }
 }

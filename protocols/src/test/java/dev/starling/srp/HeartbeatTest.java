@@ -23,14 +23,14 @@ class HeartbeatTest {
     }
 
     @Test
-    void a_quiet_peer_is_pinged_every_heartbeat_and_stays() {
+    void while_nobody_publishes_a_peer_is_pinged_as_often_as_routers_need_it() {
         Lan lan = new Lan(1);
         Lan.Node seed = lan.seedNode();
         Puppet puppet = new Puppet(lan, 1).meet(seed);
         lan.run(600 * SECOND);
         assertThat(linked(seed, puppet.id)).isTrue();
         assertThat(lost(seed)).isEmpty();
-        assertThat(puppet.got(SrpType.PING)).hasSizeBetween(30, 41);
+        assertThat(puppet.got(SrpType.PING)).hasSizeBetween(20, 25);
         SrpBody.Ping ping = (SrpBody.Ping) Puppet.body(puppet.got(SrpType.PING).getLast());
         assertThat(ping.requesterPeerId()).isEqualTo(seed.id());
         assertThat(ping.natType()).isEqualTo(NatType.UNRESTRICTED.bits());
@@ -166,6 +166,39 @@ class HeartbeatTest {
         assertThat(node.machine.ready()).isTrue();
         assertThat(node.machine.links()).hasSize(before);
         assertThat(node.all(SrpEvent.Ready.class)).hasSize(2);
+    }
+
+    @Test
+    void who_comes_into_another_network_tells_all_peers_at_once() {
+        Lan lan = new Lan(11);
+        Lan.Node seed = lan.seedNode();
+        List<Puppet> puppets = Puppet.around(lan, seed, 1, 5);
+        lan.run(SECOND / 10);
+        puppets.forEach(puppet -> puppet.got.clear());
+        seed.command(new SrpCommand.Moved());
+        lan.run(SECOND / 10);
+        assertThat(puppets)
+                .allSatisfy(puppet -> assertThat(puppet.got(SrpType.PING)).hasSize(1));
+    }
+
+    @Test
+    void who_has_moved_gets_what_is_sent_while_the_old_place_is_still_being_asked() {
+        Lan lan = new Lan(12);
+        Lan.Node seed = lan.seedNode();
+        Puppet old = new Puppet(lan, 1).meet(seed);
+        old.alive = false;
+        Puppet moved = new Puppet(lan, 2, old.id).meet(seed);
+        assertThat(seed.machine.links())
+                .singleElement()
+                .satisfies(link -> assertThat(link.endpoint()).isEqualTo(old.at));
+        seed.command(new SrpCommand.Publish(1, Lan.KEYS, null, Bytes.utf8("where are you?"), null, 0, false));
+        lan.run(SECOND / 10);
+        assertThat(moved.got(SrpType.PUBLISH)).hasSize(1);
+        assertThat(old.got(SrpType.PUBLISH)).hasSize(1);
+        lan.run(5 * SECOND);
+        assertThat(seed.machine.links())
+                .singleElement()
+                .satisfies(link -> assertThat(link.endpoint()).isEqualTo(moved.at));
     }
 
     @Test

@@ -45,9 +45,17 @@ final class Puppet {
 
     /** Each lives in a /24 of its own, of which a peer takes only a few. */
     Puppet(Lan lan, int number) {
+        this(
+                lan,
+                number,
+                Bytes.wrap(Hashes.sha256(Bytes.utf8("puppet " + number).shared())));
+    }
+
+    /** Somebody who may be elsewhere as well. */
+    Puppet(Lan lan, int number, Bytes id) {
         this.lan = lan;
+        this.id = id;
         at = new Endpoint(IpAddress.ofIpv4(0x0c000001 + (number << 8)), 9000);
-        id = Bytes.wrap(Hashes.sha256(Bytes.utf8("puppet " + number).shared()));
         Function<DatagramOutput.Send<SrpEvent>, Boolean> before = lan.filter;
         lan.filter = send -> {
             if (send.to().equals(at)) {

@@ -52,7 +52,7 @@ final class AddressChoiceTest {
     }
 
     @Test
-    void tcp_goes_before_quic_and_quic_before_websocket() {
+    void quic_goes_before_tcp_and_tcp_before_websocket() {
         assertThat(ranked(
                         "/ip4/1.1.1.1/tcp/443/tls/ws",
                         "/ip6/2600::1/tcp/80/ws",
@@ -61,8 +61,8 @@ final class AddressChoiceTest {
                         "/ip4/1.1.1.1/udp/1/quic-v1",
                         "/ip4/1.1.1.1/udp/1/webrtc-direct"))
                 .containsExactly(
-                        "/ip4/1.1.1.1/tcp/1",
                         "/ip4/1.1.1.1/udp/1/quic-v1",
+                        "/ip4/1.1.1.1/tcp/1",
                         "/ip6/2600::1/tcp/80/ws",
                         "/ip4/1.1.1.1/tcp/443/tls/ws",
                         "/ip4/1.1.1.1/udp/1/quic-v1/webtransport",

@@ -51,6 +51,20 @@ final class DialLimitsTest {
     }
 
     @Test
+    void addresses_that_nobody_here_can_dial_take_no_place() {
+        PeerId peer = SwarmNet.peer(50);
+        List<String> told = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            told.add("/ip4/1.2.3." + i + "/udp/4001/quic-v1/webtransport");
+        }
+        told.add("/ip4/1.2.3.4/tcp/4001");
+        net.place("/ip4/1.2.3.4/tcp/4001", new Place.Answers(50 * MS, peer));
+        long token = swarm.connect(peer, told.toArray(String[]::new));
+        net.run(SECOND);
+        assertThat(swarm.reached(token)).isNotNull();
+    }
+
+    @Test
     void one_who_must_wait_does_not_hold_up_those_behind() {
         SwarmConfig.Dialing dialing = SwarmConfig.DEFAULT.dialing();
         SwarmConfig config = SwarmConfig.DEFAULT.dialing(

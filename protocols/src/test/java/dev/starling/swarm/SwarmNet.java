@@ -7,6 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Span;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peerstore.PeerBook;
@@ -160,7 +161,7 @@ final class SwarmNet {
             this.config = config;
             id = peer(number);
             random = new SplittableRandom(seed * 1000 + number);
-            machine = new SwarmMachine(id, config, book, address -> true);
+            machine = new SwarmMachine(id, config, book, address -> !address.has(MultiaddrProtocol.WEBTRANSPORT));
         }
 
         void listen(String... addresses) {

@@ -2,6 +2,7 @@ package dev.starling.gnutella.handshake;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
@@ -36,9 +37,28 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         FAILED
     }
 
+    /**
+     * What a side offers beside its role.
+     *
+     * @param deflate whether it can take messages compressed, and compresses its own where the other side can
+     * @param inTurn whether it asks its neighbours one after another
+     * @param remote the other side's address as this one sees it; empty to keep it to oneself
+     */
+    public record Manners(boolean deflate, boolean inTurn, Optional<IpAddress> remote) {
+        /** Nothing. */
+        public static final Manners PLAIN = new Manners(false, false, Optional.empty());
+    }
+
+    private static final String DEFLATE = "deflate";
+
     private final boolean initiator;
     private final Standing self;
+    private final Manners manners;
     private final String userAgent;
+    private String program = "";
+    private boolean theyInflate;
+    private boolean theyDeflate;
+    private boolean weDeflate;
     private final HeadReader reader = new HeadReader();
     private Step step = Step.BEFORE;
     private Role other = Role.SERVENT;
@@ -52,9 +72,30 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
      * @param userAgent name/version
      */
     public HandshakeMachine(boolean initiator, Standing self, String userAgent) {
+        this(initiator, self, userAgent, Manners.PLAIN);
+    }
+
+    /** The same with more to offer. */
+    public HandshakeMachine(boolean initiator, Standing self, String userAgent, Manners manners) {
         this.initiator = initiator;
         this.self = self;
         this.userAgent = userAgent;
+        this.manners = manners;
+    }
+
+    /** What the other side calls itself; empty where it does not say. */
+    public String program() {
+        return program;
+    }
+
+    /** Whether what we send behind the handshake is one stream of zlib. */
+    public boolean sendsDeflated() {
+        return weDeflate;
+    }
+
+    /** Whether what comes is. */
+    public boolean receivesDeflated() {
+        return theyDeflate;
     }
 
     /** Ultrapeers that the other side named; most of all when it refused. */
@@ -122,6 +163,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
 
     private void head(Head head, Env<? super LayerOutput<Agreed>> env) {
         tries = addresses(head.value("X-Try-Ultrapeers").orElse(""));
+        program = head.value("User-Agent").orElse(program);
+        theyInflate |=
+                manners.deflate && head.value("Accept-Encoding").orElse("").contains(DEFLATE);
+        theyDeflate = head.value("Content-Encoding").orElse("").equalsIgnoreCase(DEFLATE);
         switch (step) {
             case HEAD -> asked(head, env);
             case ANSWER -> answered(head, env);
@@ -153,7 +198,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             boolean asUltrapeer = other == Role.ULTRAPEER && self.takesEqual();
             boolean asLeaf = self.takesLeaf() && (other == Role.LEAF || !ultrapeerNeeded);
             if (asUltrapeer || asLeaf) {
-                say(headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False"), LineEnd.CR_LF, env);
+                say(
+                        deflating(headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False")),
+                        LineEnd.CR_LF,
+                        env);
                 step = Step.LAST;
             } else {
                 say(refusal(), LineEnd.CR_LF, env);
@@ -182,7 +230,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 .isPresent();
         boolean free = self.leaves() == 0 && self.ultrapeers() == 0;
         Role now = self.role() == Role.ULTRAPEER && advised && free ? Role.LEAF : self.role();
-        say(new Head(OK_06).with("X-Ultrapeer", now == Role.ULTRAPEER ? "True" : "False"), LineEnd.CR_LF, env);
+        say(
+                deflating(new Head(OK_06).with("X-Ultrapeer", now == Role.ULTRAPEER ? "True" : "False")),
+                LineEnd.CR_LF,
+                env);
         step = Step.DONE;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Ready<>(new Agreed(now, other, head)));
@@ -211,8 +262,24 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 .with("Pong-Caching", "0.1")
                 .with("Bye-Packet", "0.1")
                 .with("X-Max-TTL", "4");
-        return (ultrapeer ? head.with("X-Degree", String.valueOf(self.ultrapeersMax())) : head)
-                .with("Listen-IP", self.listen().toString());
+        if (ultrapeer) {
+            head = head.with("X-Degree", String.valueOf(self.ultrapeersMax()));
+            // Leaves of gtk-gnutella want both: a high degree, and neighbours that are asked in turn.
+            head = manners.inTurn ? head.with("X-Dynamic-Querying", "0.1") : head;
+        }
+        if (manners.deflate) {
+            head = head.with("Accept-Encoding", DEFLATE);
+        }
+        if (manners.remote.isPresent()) {
+            head = head.with("Remote-IP", manners.remote.get().toString());
+        }
+        return head.with("Listen-IP", self.listen().toString());
+    }
+
+    /** The last words before our messages say whether these are compressed. */
+    private Head deflating(Head last) {
+        weDeflate = theyInflate;
+        return weDeflate ? last.with("Content-Encoding", DEFLATE) : last;
     }
 
     private Head refusal() {

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +28,11 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
      */
     public record Offered(String name, long size) {}
 
+    private static final Pattern BY_DIGEST =
+            Pattern.compile("(GET|HEAD) /uri-res/N2R\\?(urn:sha1:[A-Za-z2-7]{32}) HTTP/1\\.([01])");
+
     private final Map<Long, Offered> files;
+    private final Function<String, OptionalLong> named;
     private final boolean busy;
     private final int retrySeconds;
     private final HeadReader reader = new HeadReader();
@@ -42,7 +48,18 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
      * @param retrySeconds when who is refused for that may ask again
      */
     public UploadMachine(Map<Long, Offered> files, boolean busy, int retrySeconds) {
+        this(files, urn -> OptionalLong.empty(), busy, retrySeconds);
+    }
+
+    /**
+     * The same for files that may be asked for by their digests.
+     *
+     * @param named the index of {@code urn:sha1:…}, in capitals behind the last colon; empty where there is none
+     */
+    public UploadMachine(
+            Map<Long, Offered> files, Function<String, OptionalLong> named, boolean busy, int retrySeconds) {
         this.files = Map.copyOf(files);
+        this.named = named;
         this.busy = busy;
         this.retrySeconds = retrySeconds;
     }
@@ -89,14 +106,17 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
 
     private void request(Head head, Env<? super TransferOutput> env) {
         Matcher request = REQUEST.matcher(head.line());
-        if (!request.matches()) {
+        Matcher digest = BY_DIGEST.matcher(head.line());
+        if (!request.matches() && !digest.matches()) {
             refuse("400 Bad Request", env);
             end(env);
             return;
         }
+        boolean byDigest = digest.matches();
         String connection = head.value("Connection").orElse("").toLowerCase(Locale.ROOT);
-        keepAlive = request.group(4).equals("1") ? !connection.contains("close") : connection.contains("keep-alive");
-        long index = Long.parseLong(request.group(2));
+        boolean modern = (byDigest ? digest.group(3) : request.group(4)).equals("1");
+        keepAlive = modern ? !connection.contains("close") : connection.contains("keep-alive");
+        long index = byDigest ? named.apply(capitals(digest.group(2))).orElse(-1) : Long.parseLong(request.group(2));
         Offered file = files.get(index);
         if (busy) {
             env.out(new TransferOutput.Send(new Head("HTTP/1.1 503 Busy")
@@ -104,11 +124,11 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
                     .with("Content-Length", "0")
                     .encode(Head.LineEnd.CR_LF)));
             afterRefusal(env);
-        } else if (file == null || !file.name().equals(decoded(request.group(3)))) {
+        } else if (file == null || (!byDigest && !file.name().equals(decoded(request.group(3))))) {
             refuse("404 Not Found", env);
             afterRefusal(env);
         } else {
-            answer(head, request.group(1).equals("GET"), index, file, env);
+            answer(head, head.line().startsWith("GET"), index, file, env);
         }
     }
 
@@ -139,6 +159,11 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
         } else {
             afterRefusal(env);
         }
+    }
+
+    private static String capitals(String urn) {
+        int digits = urn.lastIndexOf(':') + 1;
+        return urn.substring(0, digits) + urn.substring(digits).toUpperCase(Locale.ROOT);
     }
 
     private static String decoded(String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Span;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +34,11 @@ class HandshakeMachineTest {
         long nowNs;
 
         Side(boolean initiator, Standing standing) {
-            machine = new HandshakeMachine(initiator, standing, "Starling/1");
+            this(initiator, standing, HandshakeMachine.Manners.PLAIN);
+        }
+
+        Side(boolean initiator, Standing standing, HandshakeMachine.Manners manners) {
+            machine = new HandshakeMachine(initiator, standing, "Starling/1", manners);
         }
 
         void hears(String text) {
@@ -88,6 +94,10 @@ class HandshakeMachineTest {
     private static Side[] shake(Standing initiator, Standing responder) {
         Side one = new Side(true, initiator);
         Side other = new Side(false, responder);
+        return shake(one, other);
+    }
+
+    private static Side[] shake(Side one, Side other) {
         one.machine.handle(new LayerInput.Begin(), one);
         other.machine.handle(new LayerInput.Begin(), other);
         boolean more = true;
@@ -107,6 +117,38 @@ class HandshakeMachineTest {
             assertThat(agreed.other()).isEqualTo(initiator);
         });
         assertThat(sides[0].machine.deadlineNs()).isEqualTo(Env.NEVER);
+    }
+
+    @Test
+    void what_both_can_inflate_is_deflated() {
+        HandshakeMachine.Manners modern =
+                new HandshakeMachine.Manners(true, true, Optional.of(IpAddress.parse("81.2.3.4")));
+        Side leaf = new Side(true, standing(Role.LEAF, 0, 0), modern);
+        Side ultrapeer = new Side(false, standing(Role.ULTRAPEER, 0, 3), modern);
+        shake(leaf, ultrapeer);
+        assertThat(leaf.machine.sendsDeflated() && leaf.machine.receivesDeflated())
+                .isTrue();
+        assertThat(ultrapeer.machine.sendsDeflated() && ultrapeer.machine.receivesDeflated())
+                .isTrue();
+        assertThat(ultrapeer.said.toString())
+                .contains(
+                        "Accept-Encoding: deflate\r\n",
+                        "Content-Encoding: deflate\r\n",
+                        "X-Dynamic-Querying: 0.1\r\n",
+                        "Remote-IP: 81.2.3.4\r\n");
+        assertThat(leaf.machine.program()).isEqualTo("Starling/1");
+    }
+
+    @Test
+    void nothing_is_deflated_for_who_cannot_inflate() {
+        Side leaf = new Side(true, standing(Role.LEAF, 0, 0));
+        Side ultrapeer = new Side(
+                false, standing(Role.ULTRAPEER, 0, 3), new HandshakeMachine.Manners(true, true, Optional.empty()));
+        shake(leaf, ultrapeer);
+        assertThat(leaf.machine.sendsDeflated() || leaf.machine.receivesDeflated())
+                .isFalse();
+        assertThat(ultrapeer.machine.sendsDeflated() || ultrapeer.machine.receivesDeflated())
+                .isFalse();
     }
 
     @Test

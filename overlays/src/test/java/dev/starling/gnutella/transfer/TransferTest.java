@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +106,24 @@ class TransferTest {
         assertThat(last.getLast()).isEqualTo(new TransferOutput.Done());
         assertThat(down.content.toByteArray()).isEqualTo(file);
         assertThat(up.on(new TransferInput.Served())).as("the connection stays").isEmpty();
+    }
+
+    @Test
+    void a_file_is_asked_for_by_its_digest_too() {
+        String urn = "urn:sha1:7FAKEDIGESTOFTHIRTYTWOLETTERSAB2";
+        Side up = new Side(new UploadMachine(
+                Map.of(7L, new UploadMachine.Offered(NAME, 1000)),
+                asked -> asked.equals(urn) ? OptionalLong.of(7) : OptionalLong.empty(),
+                false,
+                120));
+        assertThat(up.hears("GET /uri-res/N2R?" + urn.replace("FAKE", "fake") + " HTTP/1.1\r\n\r\n"))
+                .endsWith(new TransferOutput.Serve(7, 0, 1000));
+        up.on(new TransferInput.Served());
+        assertThat(((TransferOutput.Send) up.hears("GET /uri-res/N2R?" + urn.replace('7', '6') + " HTTP/1.1\r\n\r\n")
+                                .getFirst())
+                        .data()
+                        .text())
+                .startsWith("HTTP/1.1 404 ");
     }
 
     @Test

@@ -97,7 +97,11 @@ public final class Lookup<P> {
 
     /** Whether the peer is closer than all that were known on this path. */
     private boolean add(Path<P> path, P peer, int depth) {
-        Candidate<P> candidate = all.computeIfAbsent(peer, fresh -> new Candidate<>(fresh, keyOf.apply(fresh), depth));
+        Candidate<P> candidate = all.get(peer);
+        if (candidate == null) {
+            candidate = new Candidate<>(peer, keyOf.apply(peer), depth);
+            all.put(peer, candidate);
+        }
         int from = 0;
         int to = path.known.size();
         while (from < to) {

@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,8 +30,13 @@ public final class KadCodec {
     /** More peers of a kind are not looked at. */
     static final int PEERS_MAX = 128;
 
-    /** Nor more addresses of one. */
+    /**
+     * Nor more addresses of one, the shortest, and they are sent first: the long ones, with hashes of certificates or by way of relays, say
+     * again where the same peer is.
+     */
     static final int ADDRESSES_MAX = 16;
+
+    private static final int ADDRESSES_READ_MAX = 128;
 
     private static final int PEER_ID_BYTES_MAX = 64;
     private static final int RECEIVED_BYTES_MAX = 64;
@@ -74,8 +80,19 @@ public final class KadCodec {
 
     private static ProtoWriter peer(KadPeer peer, int addresses) {
         ProtoWriter out = new ProtoWriter().bytes(1, peer.id().bytes());
-        peer.addresses().stream().limit(addresses).forEach(address -> out.bytes(2, address.bytes()));
+        shortest(peer.addresses(), addresses).forEach(address -> out.bytes(2, address.bytes()));
         return out;
+    }
+
+    /** In the order in which they were, where all may stay. */
+    private static List<Multiaddr> shortest(List<Multiaddr> addresses, int max) {
+        return addresses.size() <= max
+                ? addresses
+                : addresses.stream()
+                        .sorted(Comparator.comparingInt(
+                                address -> address.bytes().length()))
+                        .limit(max)
+                        .toList();
     }
 
     /**
@@ -136,7 +153,7 @@ public final class KadCodec {
             }
         }
         Optional<PeerId> peer = peerId(id);
-        peer.ifPresent(known -> into.add(new KadPeer(known, withoutId(known, addresses))));
+        peer.ifPresent(known -> into.add(new KadPeer(known, shortest(withoutId(known, addresses), ADDRESSES_MAX))));
     }
 
     /** The peer that a key names; empty where it names none. */
@@ -149,7 +166,7 @@ public final class KadCodec {
     }
 
     private static void address(Bytes binary, List<Multiaddr> into) {
-        if (into.size() >= ADDRESSES_MAX || binary.isEmpty() || binary.length() > Multiaddr.BYTES_MAX) {
+        if (into.size() >= ADDRESSES_READ_MAX || binary.isEmpty() || binary.length() > Multiaddr.BYTES_MAX) {
             return;
         }
         try {

@@ -17,7 +17,11 @@ public record KadKey(long first, long second, long third, long fourth) {
 
     /** Where these bytes belong. */
     public static KadKey of(Bytes key) {
-        byte[] hash = Hashes.sha256(key.shared());
+        return ofHash(Hashes.sha256(key.shared()));
+    }
+
+    /** The same from the SHA-256 itself. */
+    public static KadKey ofHash(byte[] hash) {
         return new KadKey(big(hash, 0), big(hash, 8), big(hash, 16), big(hash, 24));
     }
 

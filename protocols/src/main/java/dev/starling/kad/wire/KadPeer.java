@@ -9,11 +9,15 @@ import org.jspecify.annotations.Nullable;
 public final class KadPeer {
     private final PeerId id;
     private final List<Multiaddr> addresses;
+    /** Kept here since tables and lookups compare peers all the time, most of them different ones. */
+    private final int hash;
+
     private @Nullable KadKey key;
 
     public KadPeer(PeerId id, List<Multiaddr> addresses) {
         this.id = id;
         this.addresses = List.copyOf(addresses);
+        hash = id.hashCode();
     }
 
     public PeerId id() {
@@ -34,14 +38,19 @@ public final class KadPeer {
         return known;
     }
 
+    /** Whether this is the peer with that id. */
+    public boolean is(PeerId other) {
+        return hash == other.hashCode() && id.equals(other);
+    }
+
     @Override
     public boolean equals(Object other) {
-        return other instanceof KadPeer that && id.equals(that.id);
+        return this == other || (other instanceof KadPeer that && hash == that.hash && id.equals(that.id));
     }
 
     @Override
     public int hashCode() {
-        return id.hashCode();
+        return hash;
     }
 
     @Override

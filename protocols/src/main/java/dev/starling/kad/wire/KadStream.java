@@ -19,19 +19,25 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
     private static final long ANSWER_NS = 10 * SECOND;
     private static final long IDLE_NS = 60 * SECOND;
 
-    private final Optional<KadMessage> question;
+    private record Question(KadMessage.Type type, ByteBuffer framed) {}
+
+    private final Optional<Question> question;
     private final LengthPrefixed messages;
     private boolean over;
     private long deadlineNs = Env.NEVER;
 
-    private KadStream(Optional<KadMessage> question, int bytesMax) {
+    private KadStream(Optional<Question> question, int bytesMax) {
         this.question = question;
         messages = new LengthPrefixed(bytesMax);
     }
 
-    /** Asks this and waits for the answer. */
-    public static KadStream asking(KadMessage question) {
-        return new KadStream(Optional.of(question), KadCodec.ANSWER_BYTES_MAX);
+    /**
+     * Asks something and waits for the answer.
+     *
+     * @param framed the question, as {@link #framed} writes it
+     */
+    public static KadStream asking(KadMessage.Type type, ByteBuffer framed) {
+        return new KadStream(Optional.of(new Question(type, framed)), KadCodec.ANSWER_BYTES_MAX);
     }
 
     /** Waits for questions. */
@@ -56,7 +62,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
                 deadlineNs = env.nowNs() + (question.isPresent() ? ANSWER_NS : IDLE_NS);
                 question.ifPresentOrElse(
                         asked -> {
-                            env.out(new LayerOutput.Down<>(framed(asked)));
+                            env.out(new LayerOutput.Down<>(asked.framed));
                             env.out(new LayerOutput.End<>());
                         },
                         () -> env.out(new LayerOutput.Ready<>(Optional.empty())));
@@ -101,7 +107,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
         if (question.isEmpty() || over) {
             return;
         }
-        if (question.get().type() == KadMessage.Type.ADD_PROVIDER) {
+        if (question.get().type == KadMessage.Type.ADD_PROVIDER) {
             over = true;
             deadlineNs = Env.NEVER;
             env.out(new LayerOutput.Ready<>(Optional.empty()));

@@ -5,9 +5,12 @@
  *   Observation ──► Observations ──► Mapping ─┐
  *   (what reflectors see of us)               ├─► NatBehavior ─┐
  *   (who got in)  ─────────────► Filtering  ──┘                ├─► Approach ──► Attempt    when to send what
- *                                 what the other side tells ───┘                   ├─ SocketPool   from many ports
- *                                                                                  └─ RandomPorts  to many ports
+ *   (how ports are chosen) ─────► Facing ──────────────────────┤                  ├─ SocketPool   from many ports
+ *                                 what the other side tells ───┘                  └─ RandomPorts  to many ports
+ *                                                                └──► Spray       the same in shots, for a pair of Facings
  * </pre>
+ *
+ * <p>The Stream Relay Protocol makes an Attempt of it, whose datagrams others understand; {@code dev.starling.path} a Spray.
  *
  * <p>Left out: TURN, and mappings that a router is asked for.
  */

@@ -9,6 +9,7 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Hashes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -70,6 +71,27 @@ final class KadCodecTest {
             assertThat(read.record()).isEqualTo(record);
             assertThat(read.closer()).hasSizeGreaterThan(10);
         }
+    }
+
+    @Test
+    void of_somebody_with_many_addresses_the_longest_are_left_out() {
+        // As go-libp2p has them: for browsers, with the hashes of two certificates, on each interface and at each
+        // relay.
+        List<Multiaddr> many = new ArrayList<>(IntStream.range(0, 20)
+                .mapToObj(i -> Multiaddr.parse("/ip4/198.51.100." + i + "/udp/4001/quic-v1/webtransport"
+                        + "/certhash/uEiDhHOxGiv_hGxZc3tN_9mTv0vY7aV0Ymf3i9OY98ubAeA"))
+                .toList());
+        many.add(ADDRESS);
+        ProtoWriter peer = new ProtoWriter().bytes(1, id(1).bytes());
+        many.forEach(address -> peer.bytes(2, address.bytes()));
+        KadMessage read =
+                KadCodec.decode(new ProtoWriter().number(1, 4).message(8, peer).toBytes());
+        assertThat(read.closer().getFirst().addresses()).hasSize(16).contains(ADDRESS);
+        KadMessage sent = new KadMessage(
+                KadMessage.Type.FIND_NODE, Bytes.EMPTY, Optional.empty(), List.of(new KadPeer(id(1), many)), List.of());
+        assertThat(KadCodec.decode(KadCodec.encode(sent)).closer().getFirst().addresses())
+                .hasSize(16)
+                .contains(ADDRESS);
     }
 
     @Test

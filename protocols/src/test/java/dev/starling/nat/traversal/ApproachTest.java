@@ -2,14 +2,18 @@ package dev.starling.nat.traversal;
 
 import static dev.starling.nat.traversal.Approach.DIRECT;
 import static dev.starling.nat.traversal.Approach.MANY_SOCKETS;
+import static dev.starling.nat.traversal.Approach.NEXT_PORTS;
 import static dev.starling.nat.traversal.Approach.OPEN_PORTS;
 import static dev.starling.nat.traversal.Approach.RELAY;
+import static dev.starling.nat.traversal.Approach.SMALL_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ApproachTest {
@@ -54,9 +58,27 @@ class ApproachTest {
                     case OPEN_PORTS -> MANY_SOCKETS;
                     case MANY_SOCKETS -> OPEN_PORTS;
                     case RELAY -> RELAY;
+                    case NEXT_PORTS, SMALL_BLOCKS -> throw new AssertionError("nobody knows how ports are chosen");
                 };
                 assertThat(Approach.of(other, one)).as("%s and %s", one, other).isEqualTo(answer);
             }
         }
+    }
+
+    private static Facing hard(Allocation allocation) {
+        return new Facing(HARD, Optional.of(allocation), 20_000);
+    }
+
+    @Test
+    void two_hard_nats_are_passed_where_their_ports_can_be_guessed() {
+        Facing next = hard(new Allocation.Sequential(1));
+        Facing block = hard(new Allocation.Block(20_480, 22_527));
+        Facing wide = hard(new Allocation.Block(16_384, 32_767));
+        Facing any = hard(new Allocation.Random());
+        assertThat(Approach.of(next, next)).isEqualTo(NEXT_PORTS);
+        assertThat(Approach.of(block, block)).isEqualTo(SMALL_BLOCKS);
+        assertThat(List.of(Approach.of(next, block), Approach.of(block, wide), Approach.of(any, any)))
+                .containsOnly(RELAY);
+        assertThat(Approach.of(Facing.of(BY_PORT), next)).isEqualTo(OPEN_PORTS);
     }
 }

@@ -1,0 +1,59 @@
+package dev.starling.napster;
+
+import dev.starling.core.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Texts as bytes. Programs of the time sent names in the character set of their machine, today's send UTF-8: what is none stays in the text as halves of pairs,
+ * which are the same bytes again when they are sent. Only so can somebody ask for the file that another one has named.
+ */
+final class WireText {
+    private static final int HALF = 0xdc00;
+    private static final int HIGH_BYTES = 0x80;
+
+    private WireText() {}
+
+    static String of(byte[] bytes) {
+        CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        CharBuffer out = CharBuffer.allocate(bytes.length);
+        for (CoderResult result = utf8.decode(in, out, true); result.isError(); result = utf8.decode(in, out, true)) {
+            for (int i = 0; i < result.length(); i++) {
+                out.put((char) (HALF + Byte.toUnsignedInt(in.get())));
+            }
+        }
+        return out.flip().toString();
+    }
+
+    static Bytes bytes(String text) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
+        int plain = 0;
+        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+            int c = text.codePointAt(i);
+            if (isByte(c)) {
+                out.writeBytes(text.substring(plain, i).getBytes(StandardCharsets.UTF_8));
+                out.write(c - HALF);
+                plain = i + 1;
+            }
+        }
+        out.writeBytes(text.substring(plain).getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    private static boolean isByte(int c) {
+        return c >= HALF + HIGH_BYTES && c <= HALF + 0xff;
+    }
+
+    /** For people, and for names of files: what is not UTF-8 is read as most of these programs meant it, as Latin-1. */
+    static String readable(String text) {
+        return text.codePoints()
+                .map(c -> isByte(c) ? c - HALF : c)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+}

@@ -1,0 +1,215 @@
+package dev.starling.work;
+
+import dev.starling.work.Unit.Vote;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Says which answers hold, and what being wrong costs. */
+final class Referee {
+    /** Wrong by the word of others, not of the submitter's own computer: who is honest may be outvoted once. */
+    private static final int FAULTS_MAX = 3;
+    /** Confirmed so often, one is no liar who lies always. */
+    private static final int KNOWN_AFTER = 4;
+
+    private final WorkRules rules;
+    /** Whether the submitter's own computer takes disputes now. */
+    private final BooleanSupplier decides;
+
+    private final Consumer<? super Unit> changed;
+    private final ArrayDeque<Hand> wrong = new ArrayDeque<>();
+    private int caught;
+    private boolean reviewed;
+
+    /** @param changed told of each unit whose state has changed */
+    Referee(WorkRules rules, BooleanSupplier decides, Consumer<? super Unit> changed) {
+        this.rules = rules;
+        this.decides = decides;
+        this.changed = changed;
+    }
+
+    /** Whether somebody was caught: then newcomers are tried out. */
+    boolean isWary() {
+        return caught > 0;
+    }
+
+    boolean trusts(Hand hand) {
+        return hand.own || (rules.alone() != WorkRules.Alone.NOBODY && hand.confirmed >= rules.trustedAfter());
+    }
+
+    /** How many have to agree on a unit that this worker gets first. */
+    int copies(Hand hand, RandomGenerator random) {
+        if (hand.own) {
+            return 1;
+        }
+        if (!trusts(hand)) {
+            return rules.copies();
+        }
+        double checked = rules.alone() == WorkRules.Alone.STREAK ? 1.0 / hand.confirmed : rules.spotChecks();
+        return random.nextDouble() < checked ? rules.copies() : 1;
+    }
+
+    /** Somebody has an answer. */
+    void vote(Unit unit, Hand hand, Answer answer, Consumer<WorkEvent> tell) {
+        unit.votes.add(new Vote(hand, answer));
+        hand.answered.add(unit);
+        if (hand.own) {
+            unit.certain = true;
+            settle(unit, answer, tell);
+        } else if (unit.certain) {
+            judge(unit);
+        } else {
+            weigh(unit, hand, answer, tell);
+        }
+        for (Hand next = wrong.poll(); next != null; next = wrong.poll()) {
+            fall(next, tell);
+        }
+        changed.accept(unit);
+    }
+
+    private void weigh(Unit unit, Hand hand, Answer answer, Consumer<WorkEvent> tell) {
+        if (!trusts(hand)) {
+            unit.needed = Math.max(unit.needed, rules.copies());
+        }
+        int same = unit.agreeOn(answer);
+        int others = unit.against(answer);
+        if (others == 0 || !rules.remembers()) {
+            if (same >= (others == 0 ? unit.needed : rules.copies())) {
+                settle(unit, answer, tell);
+            }
+            return;
+        }
+        if (same + others == 2) {
+            tell.accept(new WorkEvent.Disputed(unit.number));
+        }
+        if (!unit.ownFailed && decides.getAsBoolean()) {
+            reopen(unit, tell);
+            unit.disputed = true;
+        } else if (same - others >= 2) {
+            settle(unit, answer, tell);
+        } else {
+            reopen(unit, tell);
+        }
+    }
+
+    private void settle(Unit unit, Answer answer, Consumer<WorkEvent> tell) {
+        boolean news = !answer.equals(unit.settled);
+        unit.settled = answer;
+        unit.disputed = false;
+        judge(unit);
+        if (news) {
+            tell.accept(new WorkEvent.Settled(
+                    unit.number,
+                    answer,
+                    unit.votes.stream()
+                            .filter(vote -> vote.answer.equals(answer))
+                            .map(vote -> vote.hand.number)
+                            .toList()));
+        }
+    }
+
+    /** What the answer that holds means for those who gave one. */
+    private void judge(Unit unit) {
+        boolean confirmed = unit.certain || unit.agreeOn(unit.settled) >= 2;
+        for (Vote vote : unit.votes) {
+            boolean right = vote.answer.equals(unit.settled);
+            if (right && !vote.credited) {
+                vote.credited = true;
+                vote.hand.credit += vote.answer.fuel();
+            }
+            if (!vote.judged && (!right || confirmed)) {
+                vote.judged = true;
+                if (right) {
+                    vote.hand.confirmed++;
+                } else {
+                    vote.hand.confirmed = 0;
+                    vote.hand.faults += unit.certain ? FAULTS_MAX : 1;
+                    wrong.add(vote.hand);
+                }
+            }
+        }
+    }
+
+    /** All that rests on the word of somebody who was wrong is open again. */
+    private void fall(Hand hand, Consumer<WorkEvent> tell) {
+        if (!rules.remembers()) {
+            return;
+        }
+        boolean out = hand.faults >= FAULTS_MAX;
+        if (out && !hand.out) {
+            caught++;
+            hand.out = true;
+            tell.accept(new WorkEvent.Caught(hand.number));
+        }
+        for (Unit unit : List.copyOf(hand.answered)) {
+            if (unit.certain) {
+                continue;
+            }
+            boolean alone = unit.settled != null
+                    && unit.votes.stream().noneMatch(vote -> vote.hand != hand && vote.answer.equals(unit.settled));
+            if (out) {
+                unit.votes.removeIf(vote -> vote.hand == hand);
+            }
+            if (alone) {
+                reopen(unit, tell);
+            }
+            changed.accept(unit);
+        }
+        if (out) {
+            hand.answered.clear();
+        }
+    }
+
+    /**
+     * Where liars were about, two of them may have agreed before anybody was caught, and gone since: what rests only on those who have
+     * hardly been confirmed by others gets one opinion more.
+     */
+    void review(@Nullable Unit[] units, Consumer<WorkEvent> tell) {
+        if (!isWary() || reviewed) {
+            return;
+        }
+        reviewed = true;
+        for (Unit unit : units) {
+            if (unit != null
+                    && unit.settled != null
+                    && !unit.certain
+                    && unit.votes.stream().noneMatch(this::isKnown)) {
+                unit.needed = unit.votes.size() + 1;
+                reopen(unit, tell);
+                changed.accept(unit);
+            }
+        }
+    }
+
+    private boolean isKnown(Vote vote) {
+        return vote.hand.confirmed >= Math.min(KNOWN_AFTER, rules.trustedAfter());
+    }
+
+    private void reopen(Unit unit, Consumer<WorkEvent> tell) {
+        unit.needed = Math.max(unit.needed, rules.copies());
+        if (unit.settled != null) {
+            unit.settled = null;
+            tell.accept(new WorkEvent.Reopened(unit.number));
+        }
+    }
+
+    /** What was known before a restart. */
+    void recall(Unit unit, Answer answer, List<Hand> workers) {
+        unit.settled = answer;
+        for (Hand hand : workers) {
+            unit.votes.add(new Vote(hand, answer));
+            hand.answered.add(unit);
+            unit.certain |= hand.own;
+        }
+        judge(unit);
+    }
+
+    /** The same of somebody who was wrong. */
+    void distrust(Hand hand, Consumer<WorkEvent> tell) {
+        hand.faults = FAULTS_MAX;
+        fall(hand, tell);
+    }
+}

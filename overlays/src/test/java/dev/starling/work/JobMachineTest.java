@@ -1,0 +1,243 @@
+package dev.starling.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.OverlayInput;
+import dev.starling.core.OverlayOutput;
+import dev.starling.epidemic.Alone;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A submitter, and workers played by hand. */
+class JobMachineTest {
+    private static final int OWN = 1;
+    private static final int ANN = 2;
+    private static final int BEN = 3;
+    private static final int CAT = 4;
+    private static final Answer RIGHT = new Answer(Bytes.utf8("right"), 100);
+    private static final Answer WRONG = new Answer(Bytes.utf8("wrong"), 100);
+
+    private final List<WorkEvent> told = new ArrayList<>();
+
+    /** One job on the bench. */
+    private final class Bench implements Workers {
+        final JobMachine machine;
+        final Alone<WorkMessage, WorkCommand, WorkEvent> job;
+
+        Bench(WorkRules rules, int units) {
+            machine = new JobMachine(rules, units, this);
+            job = new Alone<>(machine);
+        }
+
+        @Override
+        public boolean isOwn(int worker) {
+            return worker == OWN;
+        }
+
+        /** Ann has two computers. */
+        @Override
+        public long place(int worker) {
+            return worker == 20 + ANN ? ANN : worker;
+        }
+
+        List<WorkMessage> say(int from, WorkMessage message) {
+            return heard(from, job.receive(from, message));
+        }
+
+        private List<WorkMessage> heard(int by, List<OverlayOutput<WorkMessage, WorkEvent>> outputs) {
+            List<WorkMessage> to = new ArrayList<>();
+            for (OverlayOutput<WorkMessage, WorkEvent> output : outputs) {
+                switch (output) {
+                    case OverlayOutput.Send<WorkMessage, WorkEvent> send -> {
+                        if (send.to() == by) {
+                            to.add(send.message());
+                        }
+                    }
+                    case OverlayOutput.Notify<WorkMessage, WorkEvent> event -> told.add(event.event());
+                }
+            }
+            return to;
+        }
+
+        /** Says that there is room for one more; which unit comes. */
+        int ask(int worker) {
+            return say(worker, new WorkMessage.Here(1, List.of())).stream()
+                    .filter(WorkMessage.Lease.class::isInstance)
+                    .map(lease -> ((WorkMessage.Lease) lease).unit())
+                    .findFirst()
+                    .orElse(-1);
+        }
+
+        List<WorkMessage> answer(int worker, int unit, Answer answer) {
+            // No room for another one, so that each step can be seen.
+            say(worker, new WorkMessage.Here(0, List.of(unit)));
+            return say(worker, new WorkMessage.Result(unit, answer));
+        }
+
+        void wait(Duration time) {
+            job.at(job.nowNs() + time.toNanos());
+            heard(0, job.on(new OverlayInput.Tick<>()));
+        }
+    }
+
+    @Test
+    void a_newcomers_answer_counts_when_another_one_agrees() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        assertThat(bench.ask(ANN)).isZero();
+        assertThat(bench.ask(BEN)).as("the second copy").isZero();
+        bench.answer(ANN, 0, RIGHT);
+        assertThat(told).isEmpty();
+        assertThat(bench.answer(BEN, 0, RIGHT)).contains(new WorkMessage.Thanks(0, 100));
+        assertThat(told).containsExactly(new WorkEvent.Settled(0, RIGHT, List.of(ANN, BEN)), new WorkEvent.Finished());
+    }
+
+    @Test
+    void two_computers_at_one_place_do_not_confirm_each_other() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        bench.ask(ANN);
+        assertThat(bench.ask(20 + ANN)).isEqualTo(-1);
+        assertThat(bench.ask(BEN)).isZero();
+    }
+
+    @Test
+    void nobody_chooses_what_to_compute() {
+        Bench bench = new Bench(WorkRules.always(1), 10);
+        int mine = bench.ask(ANN);
+        int other = (mine + 1) % 10;
+        assertThat(bench.say(ANN, new WorkMessage.Result(other, WRONG))).contains(new WorkMessage.Thanks(other, 0));
+        assertThat(bench.say(ANN, new WorkMessage.Here(2, List.of(mine, other))))
+                .contains(new WorkMessage.Drop(other));
+        assertThat(told).isEmpty();
+    }
+
+    /** Until nine of ten units need nobody else. */
+    private static void trust(Bench bench, int worker, int with) {
+        for (int i = 0; i < 10; i++) {
+            int unit = bench.ask(worker);
+            assertThat(bench.ask(with)).isEqualTo(unit);
+            bench.answer(worker, unit, RIGHT);
+            bench.answer(with, unit, RIGHT);
+        }
+    }
+
+    @Test
+    void who_was_confirmed_ten_times_computes_alone_but_for_one_unit_in_ten() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1010);
+        trust(bench, ANN, BEN);
+        told.clear();
+        for (int i = 0; i < 500; i++) {
+            bench.answer(ANN, bench.ask(ANN), RIGHT);
+        }
+        assertThat(told.size()).as("settled by Ann alone").isBetween(420, 480);
+    }
+
+    @Test
+    void who_is_wrong_by_the_submitters_own_computer_loses_all_that_rests_on_his_word() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1000);
+        trust(bench, ANN, BEN);
+        int own = bench.ask(OWN);
+        int alone = 0;
+        int checked = -1;
+        while (checked < 0) {
+            int unit = bench.ask(ANN);
+            told.clear();
+            bench.answer(ANN, unit, WRONG);
+            if (told.isEmpty()) {
+                checked = unit;
+            } else {
+                alone++;
+            }
+        }
+        assertThat(bench.ask(CAT)).isEqualTo(checked);
+        bench.answer(CAT, checked, RIGHT);
+        assertThat(told).containsExactly(new WorkEvent.Disputed(checked));
+        assertThat(bench.say(OWN, new WorkMessage.Result(own, RIGHT))).contains(new WorkMessage.Lease(checked));
+        bench.say(OWN, new WorkMessage.Result(checked, RIGHT));
+        assertThat(told).contains(new WorkEvent.Caught(ANN));
+        assertThat(alone).isPositive();
+        assertThat(told.stream().filter(WorkEvent.Reopened.class::isInstance)).hasSize(alone);
+        assertThat(bench.ask(ANN)).isEqualTo(-1);
+    }
+
+    @Test
+    void who_is_silent_for_a_minute_loses_the_unit_but_a_late_answer_counts() {
+        Bench bench = new Bench(WorkRules.always(1), 1);
+        bench.ask(ANN);
+        bench.wait(Duration.ofSeconds(59));
+        assertThat(bench.machine.parts(0)).containsExactly(ANN);
+        bench.wait(Duration.ofSeconds(2));
+        assertThat(bench.machine.parts(0)).doesNotContain(BEN);
+        assertThat(bench.ask(BEN)).isZero();
+        bench.say(ANN, new WorkMessage.Result(0, RIGHT));
+        assertThat(told).containsExactly(new WorkEvent.Settled(0, RIGHT, List.of(ANN)), new WorkEvent.Finished());
+    }
+
+    @Test
+    void who_says_that_he_is_here_keeps_a_unit_for_as_long_as_it_takes() {
+        Bench bench = new Bench(WorkRules.always(1), 1);
+        bench.ask(ANN);
+        for (int i = 0; i < 100; i++) {
+            bench.wait(Duration.ofSeconds(40));
+            bench.say(ANN, new WorkMessage.Here(1, List.of(0)));
+        }
+        assertThat(bench.machine.parts(0)).containsExactly(ANN);
+    }
+
+    @Test
+    void a_unit_that_ends_its_workers_is_tried_by_the_submitter_and_then_given_up() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        for (int i = 0; i < 8; i++) {
+            int worker = 100 + i;
+            assertThat(bench.ask(worker)).isZero();
+            bench.say(worker, new WorkMessage.Here(0, List.of(0)));
+            bench.say(worker, new WorkMessage.Return(0, WorkMessage.Why.NO_RESULT));
+        }
+        assertThat(told).containsExactly(new WorkEvent.GivenUp(0), new WorkEvent.Finished());
+
+        told.clear();
+        Bench local = new Bench(WorkRules.DEFAULT, 1);
+        assertThat(local.ask(OWN)).isZero();
+        local.say(OWN, new WorkMessage.Return(0, WorkMessage.Why.NO_RESULT));
+        assertThat(told).as("nobody else is there").containsExactly(new WorkEvent.GivenUp(0), new WorkEvent.Finished());
+    }
+
+    @Test
+    void a_unit_that_is_given_back_says_nothing_against_it() {
+        Bench bench = new Bench(WorkRules.always(1), 1);
+        for (int i = 0; i < 100; i++) {
+            assertThat(bench.ask(ANN)).isZero();
+            bench.say(ANN, new WorkMessage.Here(0, List.of(0)));
+            bench.say(ANN, new WorkMessage.Return(0, WorkMessage.Why.BUSY));
+        }
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void after_a_restart_what_was_settled_stays_and_workers_go_on() {
+        Bench bench = new Bench(WorkRules.always(1), 3);
+        bench.job.command(new WorkCommand.Recall(0, RIGHT, List.of(ANN)));
+        assertThat(bench.machine.left()).isEqualTo(2);
+        assertThat(bench.say(BEN, new WorkMessage.Here(2, List.of(0, 1))))
+                .as("the first is settled, the second his, the third new")
+                .containsExactly(new WorkMessage.Drop(0), new WorkMessage.Lease(2));
+        bench.say(BEN, new WorkMessage.Result(1, RIGHT));
+        assertThat(told).containsExactly(new WorkEvent.Settled(1, RIGHT, List.of(BEN)));
+    }
+
+    @Test
+    void who_has_nothing_to_do_gets_a_copy_of_what_is_out_for_long() {
+        Bench bench = new Bench(WorkRules.always(1), 2);
+        int first = bench.ask(ANN);
+        bench.wait(Duration.ofSeconds(10));
+        bench.answer(ANN, first, RIGHT);
+        int second = bench.ask(BEN);
+        assertThat(bench.ask(CAT)).as("it has hardly begun").isEqualTo(-1);
+        bench.wait(Duration.ofSeconds(11));
+        assertThat(bench.machine.parts(second)).containsExactly(BEN, CAT);
+        List<OverlayOutput<WorkMessage, WorkEvent>> end = bench.job.receive(CAT, new WorkMessage.Result(second, RIGHT));
+        assertThat(end).contains(new OverlayOutput.Send<>(BEN, new WorkMessage.Drop(second)));
+    }
+}

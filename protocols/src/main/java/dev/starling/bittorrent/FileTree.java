@@ -1,0 +1,136 @@
+package dev.starling.bittorrent;
+
+import dev.starling.core.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The files of a torrent of version 2 (BEP 52), each of which begins with a piece of its own. */
+final class FileTree {
+    private static final int FILES_MAX = 1_000_000;
+    private static final long BYTES_MAX = 1L << 60;
+
+    private final long pieceBytes;
+    private static final int HASH_BYTES = 32;
+    private static final int PIECE_BYTES_MIN = 16 << 10;
+
+    private final List<Metainfo.File> files = new ArrayList<>();
+    /** Of those that have something in them. */
+    private final List<Root> roots = new ArrayList<>();
+
+    private long at;
+
+    /** What a file's pieces are checked against. */
+    private record Root(long bytes, Bytes hash) {}
+
+    private FileTree(long pieceBytes) {
+        this.pieceBytes = pieceBytes;
+    }
+
+    static FileTree read(Bencoded info) {
+        long pieceBytes = info.number("piece length", 0);
+        if (pieceBytes < PIECE_BYTES_MIN || Long.bitCount(pieceBytes) != 1) {
+            throw new IllegalArgumentException(
+                    "pieces of " + pieceBytes + " bytes; in version 2 they have a power of two from 16 KiB on");
+        }
+        FileTree tree = new FileTree(pieceBytes);
+        Bencoded root = info.get("file tree")
+                .filter(Bencoded::isTable)
+                .orElseThrow(() -> new IllegalArgumentException("the torrent names no files"));
+        tree.walk(root, List.of());
+        if (tree.files.isEmpty()) {
+            throw new IllegalArgumentException("the torrent names no files");
+        }
+        return tree;
+    }
+
+    List<Metainfo.File> files(String name, boolean folder) {
+        pad();
+        return folder
+                ? files
+                : Stream.concat(
+                                Stream.of(
+                                        new Metainfo.File(name, files.getFirst().bytes(), false)),
+                                files.stream().skip(1))
+                        .toList();
+    }
+
+    /**
+     * The hashes of all pieces, one behind the other.
+     *
+     * @param layers those of files that are longer than a piece, which stand beside the part that peers give to each other
+     * @return nothing where some are missing
+     * @throws IllegalArgumentException for hashes of other files
+     */
+    Bytes hashes(Bencoded layers) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        Bytes nothing = PieceHash.nothing((int) pieceBytes);
+        for (Root root : roots) {
+            if (root.bytes <= pieceBytes) {
+                all.writeBytes(root.hash.shared());
+                continue;
+            }
+            Bytes layer = layers.bytes(new String(root.hash.shared(), StandardCharsets.ISO_8859_1));
+            if (layer.isEmpty()) {
+                return Bytes.EMPTY;
+            }
+            List<Bytes> pieces = new ArrayList<>();
+            for (int from = 0; from + HASH_BYTES <= layer.length(); from += HASH_BYTES) {
+                pieces.add(layer.slice(from, from + HASH_BYTES));
+            }
+            if (layer.length() != HASH_BYTES * Math.ceilDiv(root.bytes, pieceBytes)
+                    || !PieceHash.root(pieces, PieceHash.powerOfTwo(pieces.size()), nothing)
+                            .equals(root.hash)) {
+                throw new IllegalArgumentException("the torrent's hashes are those of other files");
+            }
+            all.writeBytes(layer.shared());
+        }
+        return Bytes.wrap(all.toByteArray());
+    }
+
+    /** Keys are bytes; names are in UTF-8. */
+    static String text(String key) {
+        return new String(key.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private void walk(Bencoded folder, List<String> path) {
+        for (Map.Entry<String, Bencoded> entry : folder.table().entrySet()) {
+            if (entry.getKey().isEmpty()) {
+                add(path, entry.getValue());
+            } else {
+                List<String> below = new ArrayList<>(path);
+                below.add(text(entry.getKey()));
+                walk(entry.getValue(), below);
+            }
+        }
+    }
+
+    private void add(List<String> path, Bencoded file) {
+        long length = file.number("length", -1);
+        if (length < 0 || length > BYTES_MAX - at || files.size() > FILES_MAX) {
+            throw new IllegalArgumentException("a file of the torrent has no length, or there are too many");
+        }
+        pad();
+        files.add(new Metainfo.File(Metainfo.path(path, false), length, false));
+        if (length > 0) {
+            Bytes root = file.bytes("pieces root");
+            if (root.length() != HASH_BYTES) {
+                throw new IllegalArgumentException("a file of the torrent has no hash");
+            }
+            roots.add(new Root(length, root));
+        }
+        at += length;
+    }
+
+    /** The next file begins with a piece; the last one is filled up as well. */
+    private void pad() {
+        long gap = Math.ceilDiv(at, pieceBytes) * pieceBytes - at;
+        if (gap > 0) {
+            files.add(new Metainfo.File(".pad/" + gap, gap, true));
+            at += gap;
+        }
+    }
+}

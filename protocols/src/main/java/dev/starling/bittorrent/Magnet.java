@@ -1,0 +1,110 @@
+package dev.starling.bittorrent;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multibase;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * An address that stands for a torrent (BEP 9).
+ *
+ * @param infoHash what the swarm is known by
+ * @param name for people, until the torrent itself says it; may be empty
+ * @param trackers who may know peers
+ * @param peers who may have it
+ */
+public record Magnet(Bytes infoHash, String name, List<String> trackers, List<Endpoint> peers) {
+    public static final String SCHEME = "magnet:?";
+
+    private static final String FIRST = "urn:btih:";
+    private static final String SECOND = "urn:btmh:1220";
+    private static final int MANY = 200;
+
+    /** Keeps copies. */
+    public Magnet {
+        trackers = List.copyOf(trackers);
+        peers = List.copyOf(peers);
+    }
+
+    /** @throws IllegalArgumentException for what is none, with the reason for people */
+    public static Magnet parse(String text) {
+        if (!text.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+            throw new IllegalArgumentException("a magnet link begins with " + SCHEME);
+        }
+        Bytes hash = Bytes.EMPTY;
+        String name = "";
+        List<String> trackers = new ArrayList<>();
+        List<Endpoint> peers = new ArrayList<>();
+        for (String part : text.strip().substring(SCHEME.length()).split("&", MANY)) {
+            int equals = part.indexOf('=');
+            String key = equals < 0 ? part : part.substring(0, equals);
+            String value = URLDecoder.decode(part.substring(equals + 1), StandardCharsets.UTF_8);
+            // Several of one kind may be numbered: tr.1, tr.2.
+            switch (key.toLowerCase(Locale.ROOT).replaceFirst("\\.[0-9]+$", "")) {
+                // A hybrid torrent has both; the first version's is what most peers know.
+                case "xt" -> hash = hash.isEmpty() || value.startsWith(FIRST) ? hash(value, hash) : hash;
+                case "dn" -> name = value;
+                case "tr" -> trackers.add(value);
+                case "x.pe" -> addAddress(value, peers);
+                default -> {
+                    // Addresses in other networks, or where it can be had by other means.
+                }
+            }
+        }
+        if (hash.isEmpty()) {
+            throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + FIRST + "…");
+        }
+        return new Magnet(hash, name, trackers, peers);
+    }
+
+    /** It may be a host's name, which is not looked up: others are found without it. */
+    private static void addAddress(String text, List<Endpoint> to) {
+        try {
+            to.add(Endpoint.parse(text));
+        } catch (IllegalArgumentException name) {
+            // Only a hint.
+        }
+    }
+
+    private static Bytes hash(String topic, Bytes otherwise) {
+        if (topic.startsWith(SECOND)) {
+            String digits = topic.substring(SECOND.length());
+            if (!digits.matches("[0-9A-Fa-f]{64}")) {
+                throw new IllegalArgumentException("the magnet link's hash of version 2 has 64 digits, not " + digits);
+            }
+            return Bytes.fromHex(digits).slice(0, Metainfo.HASH_BYTES);
+        }
+        if (!topic.startsWith(FIRST)) {
+            return otherwise;
+        }
+        String digits = topic.substring(FIRST.length());
+        if (digits.matches("[0-9A-Fa-f]{40}")) {
+            return Bytes.fromHex(digits);
+        }
+        if (!digits.matches("[2-7A-Za-z]{32}")) {
+            throw new IllegalArgumentException("the magnet link's hash has 40 digits, or 32 letters, not " + digits);
+        }
+        return Multibase.decode("b" + digits.toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public String toString() {
+        StringBuilder text =
+                new StringBuilder(SCHEME).append("xt=").append(FIRST).append(infoHash.hex());
+        if (!name.isEmpty()) {
+            text.append("&dn=").append(encoded(name));
+        }
+        trackers.forEach(tracker -> text.append("&tr=").append(encoded(tracker)));
+        peers.forEach(peer -> text.append("&x.pe=").append(encoded(peer.toString())));
+        return text.toString();
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,68 @@
+package dev.starling.bittorrent.dht;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Somebody who takes part: an id of 20 bytes, and where. */
+record DhtNode(Bytes id, Endpoint at) {
+    static final int ID_BYTES = 20;
+
+    private static final int PACKED_BYTES = 26;
+    private static final int PACKED_V6_BYTES = 38;
+
+    /** The length of one among others of its kind. */
+    static int packedBytes(boolean v4) {
+        return v4 ? PACKED_BYTES : PACKED_V6_BYTES;
+    }
+
+    /** The nearest to an id first. */
+    static Comparator<DhtNode> near(Bytes target) {
+        return Comparator.comparing(node -> distance(node.id, target));
+    }
+
+    static Bytes distance(Bytes one, Bytes other) {
+        byte[] distance = new byte[ID_BYTES];
+        for (int i = 0; i < ID_BYTES; i++) {
+            distance[i] = (byte) (one.at(i) ^ other.at(i));
+        }
+        return Bytes.wrap(distance);
+    }
+
+    /** How many bits two ids have in common at the beginning. */
+    static int common(Bytes one, Bytes other) {
+        for (int i = 0; i < ID_BYTES; i++) {
+            int difference = (one.at(i) ^ other.at(i)) & 0xff;
+            if (difference != 0) {
+                return 8 * i + Integer.numberOfLeadingZeros(difference) - 24;
+            }
+        }
+        return 8 * ID_BYTES;
+    }
+
+    static Bytes pack(List<DhtNode> nodes) {
+        ByteBuffer all = ByteBuffer.allocate(nodes.size() * PACKED_V6_BYTES);
+        nodes.forEach(
+                node -> all.put(node.id.shared()).put(node.at.ip().toArray()).putShort((short) node.at.port()));
+        return Bytes.of(all.array(), 0, all.position());
+    }
+
+    static List<DhtNode> unpack(Bytes packed, boolean v4) {
+        List<DhtNode> nodes = new ArrayList<>();
+        int length = packedBytes(v4);
+        for (int at = 0; at + length <= packed.length(); at += length) {
+            IpAddress ip =
+                    IpAddress.of(packed.slice(at + ID_BYTES, at + length - 2).toArray());
+            int port = ((packed.at(at + length - 2) & 0xff) << 8) | (packed.at(at + length - 1) & 0xff);
+            // IPv4 in the dress of IPv6 belongs into the other table.
+            if (ip.v4() == v4) {
+                nodes.add(new DhtNode(packed.slice(at, at + ID_BYTES), new Endpoint(ip, port)));
+            }
+        }
+        return nodes;
+    }
+}

@@ -1,0 +1,196 @@
+package dev.starling.bittorrent.dht;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Bencoded;
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.identity.Hashes;
+import dev.starling.tables.ExpiringMap;
+import dev.starling.tables.RateTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/** Answers others, and keeps what they announce. */
+final class Visitors {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long KEPT_NS = 30 * 60 * SECOND;
+    private static final long TOKEN_NS = 5 * 60 * SECOND;
+    private static final int SWARMS_MAX = 5_000;
+    private static final int PEERS_MAX = 500;
+    private static final int ASKING_MAX = 10_000;
+    private static final int QUESTIONS_PER_SECOND = 20;
+    private static final int QUESTIONS_AT_ONCE = 100;
+    private static final int TOKEN_BYTES = 4;
+
+    /** To who has proven no address: what he sends may be somebody else's. */
+    private static final int TIMES_MAX = 3;
+
+    /** A packed peer, with its length before it. */
+    private static final int VALUE_BYTES = 8;
+
+    private static final int VALUE_V6_BYTES = 21;
+    /** The name of a field, and the length of what it has. */
+    private static final int HEAD_BYTES = 14;
+
+    private static final int ANSWER_BYTES_MAX = 1_200;
+
+    private static final int PROTOCOL_ERROR = 203;
+    private static final int METHOD_UNKNOWN = 204;
+
+    private final boolean v4;
+    private final DhtTable table;
+    private final DhtTable tableV6;
+    private final byte[] secret;
+    private final ExpiringMap<Bytes, ExpiringMap<Endpoint, Boolean>> swarms = new ExpiringMap<>(SWARMS_MAX);
+    private final RateTable<IpAddress> rates = RateTable.perSecond(QUESTIONS_PER_SECOND, QUESTIONS_AT_ONCE, ASKING_MAX);
+
+    /** @param v4 in which of the two networks they are */
+    Visitors(boolean v4, DhtTable table, DhtTable tableV6, byte[] secret) {
+        this.v4 = v4;
+        this.table = table;
+        this.tableV6 = tableV6;
+        this.secret = secret;
+    }
+
+    /**
+     * The answer to a question; no bytes for none.
+     *
+     * @param more how many bytes he is sent beside it
+     */
+    byte[] answer(Bencoded question, int questionBytes, int more, Endpoint from, Env<?> env) {
+        long nowNs = env.nowNs();
+        DhtTable own = v4 ? table : tableV6;
+        if (!rates.take(from.ip(), 1, nowNs)) {
+            return new byte[0];
+        }
+        Bytes number = question.bytes("t");
+        Bencoded said = question.get("a").orElse(question);
+        Bytes id = said.bytes("id");
+        if (id.length() != DhtNode.ID_BYTES || number.length() > 32) {
+            return error(number, from, PROTOCOL_ERROR, "no id of 20 bytes");
+        }
+        Map<String, byte[]> told = new TreeMap<>();
+        told.put("id", Bencode.bytes(own.own()));
+        int most = own.isProven(id, from) ? ANSWER_BYTES_MAX : TIMES_MAX * questionBytes - more;
+        switch (question.text("q", "")) {
+            case "ping" -> {}
+            case "find_node" -> {
+                if (said.bytes("target").length() != DhtNode.ID_BYTES) {
+                    return error(number, from, PROTOCOL_ERROR, "no target of 20 bytes");
+                }
+                addNodes(told, said, said.bytes("target"), most - message(number, from, told).length);
+            }
+            case "get_peers" -> {
+                Bytes infoHash = said.bytes("info_hash");
+                if (infoHash.length() != DhtNode.ID_BYTES) {
+                    return error(number, from, PROTOCOL_ERROR, "no info_hash of 20 bytes");
+                }
+                told.put("token", Bencode.bytes(token(from.ip(), nowNs / TOKEN_NS)));
+                // Who looks for peers also looks for nodes that are closer, and know more of them.
+                int room = most - message(number, from, told).length;
+                addPeers(told, peers(infoHash, nowNs), room / 2, env.random());
+                addNodes(told, said, infoHash, most - message(number, from, told).length);
+            }
+            case "announce_peer" -> {
+                Bytes token = said.bytes("token");
+                long period = nowNs / TOKEN_NS;
+                if (!token.equals(token(from.ip(), period)) && !token.equals(token(from.ip(), period - 1))) {
+                    return error(number, from, PROTOCOL_ERROR, "the token is not for this address");
+                }
+                int port = said.number("implied_port", 0) == 1 ? from.port() : (int) said.number("port", 0);
+                if (said.bytes("info_hash").length() != DhtNode.ID_BYTES || port < 1 || port > 65_535) {
+                    return error(number, from, PROTOCOL_ERROR, "no info_hash of 20 bytes, or no port");
+                }
+                keep(said.bytes("info_hash"), new Endpoint(from.ip(), port), nowNs);
+            }
+            default -> {
+                return error(number, from, METHOD_UNKNOWN, "not known here");
+            }
+        }
+        return message(number, from, told);
+    }
+
+    /** Others each time, where there are more than room for them. */
+    private void addPeers(Map<String, byte[]> told, List<Endpoint> peers, int room, RandomGenerator random) {
+        int count = Math.min(peers.size(), Math.max(1, (room - HEAD_BYTES) / (v4 ? VALUE_BYTES : VALUE_V6_BYTES)));
+        if (count == 0) {
+            return;
+        }
+        int first = random.nextInt(peers.size());
+        List<byte[]> values = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            values.add(Bencode.bytes(PackedPeers.pack(List.of(peers.get((first + i) % peers.size())), v4)));
+        }
+        told.put("values", Bencode.list(values));
+    }
+
+    /** Of the network that he is in, or of those that he wants (BEP 32). */
+    private void addNodes(Map<String, byte[]> told, Bencoded said, Bytes target, int room) {
+        List<String> wanted =
+                said.items("want").stream().flatMap(one -> one.text().stream()).toList();
+        boolean both = wanted.contains("n4") && wanted.contains("n6");
+        for (boolean kind : new boolean[] {true, false}) {
+            if (wanted.isEmpty() ? kind == v4 : wanted.contains(kind ? "n4" : "n6")) {
+                int fits = ((both ? room / 2 : room) - HEAD_BYTES) / DhtNode.packedBytes(kind);
+                List<DhtNode> nodes =
+                        (kind ? table : tableV6).nearest(target, Math.clamp(fits, 0, DhtTable.BUCKET_NODES));
+                told.put(kind ? "nodes" : "nodes6", Bencode.bytes(DhtNode.pack(nodes)));
+            }
+        }
+    }
+
+    /** With the address that he has for others, which he learns by no other means (BEP 42). */
+    private byte[] message(Bytes number, Endpoint to, Map<String, byte[]> told) {
+        return Bencode.table(Map.of(
+                "ip", Bencode.bytes(PackedPeers.pack(List.of(to), v4)),
+                "t", Bencode.bytes(number),
+                "y", Bencode.text("r"),
+                "r", Bencode.table(told)));
+    }
+
+    private byte[] error(Bytes number, Endpoint to, int code, String text) {
+        return Bencode.table(Map.of(
+                "ip",
+                Bencode.bytes(PackedPeers.pack(List.of(to), v4)),
+                "t",
+                Bencode.bytes(number.length() > 32 ? Bytes.EMPTY : number),
+                "y",
+                Bencode.text("e"),
+                "e",
+                Bencode.list(List.of(Bencode.number(code), Bencode.text(text)))));
+    }
+
+    private Bytes token(IpAddress ip, long period) {
+        byte[] hash = Hashes.hmacSha256(
+                secret,
+                ip.toArray(),
+                ByteBuffer.allocate(Long.BYTES).putLong(period).array());
+        return Bytes.of(hash, 0, TOKEN_BYTES);
+    }
+
+    private void keep(Bytes infoHash, Endpoint peer, long nowNs) {
+        ExpiringMap<Endpoint, Boolean> swarm = swarms.get(infoHash, nowNs);
+        if (swarm == null) {
+            swarm = new ExpiringMap<>(PEERS_MAX);
+        }
+        swarm.expire(nowNs);
+        swarm.put(peer, true, nowNs + KEPT_NS);
+        swarms.put(infoHash, swarm, nowNs + KEPT_NS);
+    }
+
+    private List<Endpoint> peers(Bytes infoHash, long nowNs) {
+        List<Endpoint> peers = new ArrayList<>();
+        ExpiringMap<Endpoint, Boolean> swarm = swarms.get(infoHash, nowNs);
+        if (swarm != null) {
+            swarm.forEach(nowNs, (peer, yes) -> peers.add(peer));
+        }
+        return peers;
+    }
+}

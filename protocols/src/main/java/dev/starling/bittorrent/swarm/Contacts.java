@@ -1,0 +1,115 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Addresses of peers, and when each may be tried. */
+final class Contacts {
+    private static final int KNOWN_MAX = 2_000;
+    private static final int FAILURES_MAX = 6;
+    private static final long SECOND = 1_000_000_000L;
+    private static final long AGAIN_NS = 15 * SECOND;
+    /** Below these, servers of other kinds listen, which strangers may want us to knock at. */
+    private static final int PORT_MIN = 1024;
+
+    private static final class Contact {
+        int failures;
+        long nextNs;
+        boolean inUse;
+        /** Has everything: of no use to who has that, too. */
+        boolean seed;
+    }
+
+    private final boolean privateAddresses;
+    private final Map<Endpoint, Contact> known = new LinkedHashMap<>();
+
+    Contacts(boolean privateAddresses) {
+        this.privateAddresses = privateAddresses;
+    }
+
+    /** @param own whether the user has named it */
+    void found(Endpoint at, boolean own) {
+        if (at.port() == 0 || at.ip().isAny() || at.ip().isMulticastOrReserved() || (!own && !isUsual(at))) {
+            return;
+        }
+        if (known.size() >= KNOWN_MAX && !known.containsKey(at)) {
+            Endpoint oldest = known.entrySet().stream()
+                    .filter(one -> !one.getValue().inUse)
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .orElse(at);
+            known.remove(oldest);
+        }
+        known.computeIfAbsent(at, _ -> new Contact());
+    }
+
+    private boolean isUsual(Endpoint at) {
+        IpAddress ip = at.ip();
+        return privateAddresses || (at.port() >= PORT_MIN && !ip.isPrivate() && !ip.isLoopback());
+    }
+
+    /**
+     * Some that may be tried now; they are in use from then on.
+     *
+     * @param complete whether we have everything
+     */
+    List<Endpoint> take(int count, boolean complete, long nowNs) {
+        List<Endpoint> taken = new ArrayList<>();
+        for (Map.Entry<Endpoint, Contact> one : known.entrySet()) {
+            if (taken.size() >= count) {
+                break;
+            }
+            Contact contact = one.getValue();
+            if (!contact.inUse && contact.nextNs <= nowNs && !(complete && contact.seed)) {
+                contact.inUse = true;
+                taken.add(one.getKey());
+            }
+        }
+        return taken;
+    }
+
+    /** A peer that came to us, or that we have reached: not dialed again meanwhile. */
+    void use(Endpoint at) {
+        Contact contact = known.get(at);
+        if (contact != null) {
+            contact.inUse = true;
+        }
+    }
+
+    void isSeed(Endpoint at) {
+        Contact contact = known.get(at);
+        if (contact != null) {
+            contact.seed = true;
+        }
+    }
+
+    /**
+     * The connection is over, or never came to be.
+     *
+     * @param lasted whether it was worth the trouble: who hangs up at once is called more and more seldom
+     */
+    void left(Endpoint at, boolean lasted, long nowNs) {
+        Contact contact = known.get(at);
+        if (contact == null) {
+            return;
+        }
+        contact.inUse = false;
+        contact.failures = lasted ? 1 : contact.failures + 1;
+        contact.nextNs = nowNs + (AGAIN_NS << contact.failures);
+        if (contact.failures > FAILURES_MAX) {
+            known.remove(at);
+        }
+    }
+
+    void forget(Endpoint at) {
+        known.remove(at);
+    }
+
+    int size() {
+        return known.size();
+    }
+}

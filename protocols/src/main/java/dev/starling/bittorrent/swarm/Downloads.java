@@ -1,0 +1,146 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.bittorrent.wire.WireMessage;
+import dev.starling.bittorrent.wire.WireMessage.Block;
+import dev.starling.core.Env;
+import java.util.Collection;
+import java.util.Optional;
+
+/** What others are asked for, and what comes of it. */
+final class Downloads {
+    /** Who has been asked and brings nothing for so long is asked for no more than one block, and others for the rest. */
+    private static final long SLOW_NS = 20_000_000_000L;
+
+    private static final long UNASKED_MAX = 4 << 20;
+
+    private final Collection<Partner> partners;
+    private long received;
+    private long wasted;
+
+    /** @param partners all that are connected, as they come and go */
+    Downloads(Collection<Partner> partners) {
+        this.partners = partners;
+    }
+
+    long received() {
+        return received;
+    }
+
+    long wasted() {
+        return wasted;
+    }
+
+    void waste(int bytes) {
+        wasted += bytes;
+    }
+
+    void askAll(Picker picker, Env<? super TorrentOutput> env) {
+        partners.forEach(partner -> ask(partner, picker, env));
+    }
+
+    void ask(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
+        int window = partner.slow ? 1 : Math.min(partner.window, partner.asksMax);
+        // Several at a time, so that they leave together.
+        if (partner.choked || !partner.interested || partner.asked.size() > window - window / 8 - 1) {
+            return;
+        }
+        if (partner.asked.isEmpty()) {
+            partner.cameAtNs = env.nowNs();
+        }
+        while (partner.asked.size() < window) {
+            Optional<Block> next = picker.next(partner, env.random());
+            if (next.isEmpty()) {
+                return;
+            }
+            partner.asked.add(next.get());
+            partner.say(new WireMessage.Request(next.get()), env);
+        }
+    }
+
+    /** Others may be asked for what they have not brought. */
+    void release(Partner partner, Picker picker) {
+        partner.asked.forEach(block -> {
+            picker.release(block);
+            partner.late(block);
+        });
+        partner.asked.clear();
+        picker.leave(partner);
+    }
+
+    /** They will not give this. What to ask for instead is thought about in the next second, since they may refuse that, too. */
+    static void refused(Partner by, Block block, Picker picker) {
+        by.late.remove(block);
+        if (by.asked.remove(block)) {
+            picker.release(block);
+            picker.leave(by);
+        }
+    }
+
+    /**
+     * A block has come.
+     *
+     * @return whether that is in order: somebody may send what nobody asked him for
+     */
+    boolean came(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
+        Block block = new Block(data.piece(), data.begin(), data.length());
+        received += data.length();
+        if (from.late.remove(block)) {
+            // It has crossed our word that we do not want it any more, or was given up too soon.
+            if (!picker.reclaim(block)) {
+                wasted += data.length();
+                return true;
+            }
+        } else if (!from.asked.remove(block)) {
+            return unasked(from, data.length());
+        }
+        from.gaveNow += data.length();
+        from.came++;
+        from.window += from.growing ? 1 : 0;
+        from.cameAtNs = env.nowNs();
+        from.slow = false;
+        switch (picker.came(block, from.peer)) {
+            case KNOWN -> wasted += data.length();
+            case NEW -> env.out(new TorrentOutput.Write(data));
+            case NEW_ASKED_OF_MORE -> {
+                env.out(new TorrentOutput.Write(data));
+                for (Partner other : partners) {
+                    if (other.asked.remove(block)) {
+                        picker.release(block);
+                        other.late(block);
+                        other.say(new WireMessage.Cancel(block), env);
+                        ask(other, picker, env);
+                    }
+                }
+            }
+        }
+        if (picker.whole(data.piece())) {
+            env.out(new TorrentOutput.Check(data.piece()));
+        }
+        ask(from, picker, env);
+        return true;
+    }
+
+    boolean unasked(Partner from, int bytes) {
+        wasted += bytes;
+        from.unasked += bytes;
+        return from.unasked <= UNASKED_MAX;
+    }
+
+    /** Once a second. */
+    void lookAt(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
+        // From then on what comes in two seconds is under way.
+        partner.growing &= 2 * partner.came >= partner.window;
+        if (!partner.growing) {
+            partner.window = Math.max(Partner.WINDOW_MIN, 2 * partner.came);
+        }
+        partner.came = 0;
+        if (!partner.asked.isEmpty() && env.nowNs() - partner.cameAtNs > SLOW_NS) {
+            partner.slow = true;
+            partner.cameAtNs = env.nowNs();
+            partner.asked.forEach(block -> partner.say(new WireMessage.Cancel(block), env));
+            release(partner, picker);
+            askAll(picker, env);
+        }
+        ask(partner, picker, env);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Bencoded;
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What peers say that only some know: the handshake of BEP 10, and whom else they are connected with (BEP 11). */
+final class Extensions {
+    /** Our numbers for what others send us. */
+    static final int METADATA = 1;
+
+    static final int CONTACTS = 2;
+
+    private static final int SEED = 0x02;
+    private static final int REACHED = 0x10;
+
+    private static final int VALUES_MAX = 1_000;
+    private static final int TOLD_MAX = 50;
+    private static final int ASKS_MAX = 500;
+
+    private Extensions() {}
+
+    /** What we can, and what we are. */
+    static Bytes handshake(int metadataBytes, int port, boolean contacts) {
+        Map<String, byte[]> kinds = new LinkedHashMap<>();
+        kinds.put("ut_metadata", Bencode.number(METADATA));
+        if (contacts) {
+            kinds.put("ut_pex", Bencode.number(CONTACTS));
+        }
+        Map<String, byte[]> all = new LinkedHashMap<>();
+        all.put("m", Bencode.table(kinds));
+        all.put("v", Bencode.text("Starling"));
+        all.put("reqq", Bencode.number(ASKS_MAX));
+        if (metadataBytes > 0) {
+            all.put("metadata_size", Bencode.number(metadataBytes));
+        }
+        if (port > 0) {
+            all.put("p", Bencode.number(port));
+        }
+        return Bytes.wrap(Bencode.table(all));
+    }
+
+    /**
+     * Takes down what they say of themselves; it may come again, and only changes what it names.
+     *
+     * @return the port where they are reached; 0 where they have not said
+     */
+    static int greeted(Partner partner, Bytes body) {
+        Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
+        Bencoded kinds = said.get("m").orElse(said);
+        partner.metadataKind = (int) kinds.number("ut_metadata", partner.metadataKind) & 0xff;
+        partner.contactsKind = (int) kinds.number("ut_pex", partner.contactsKind) & 0xff;
+        partner.metadataBytes = Math.clamp(said.number("metadata_size", partner.metadataBytes), 0, Integer.MAX_VALUE);
+        partner.asksMax = Math.clamp(said.number("reqq", partner.asksMax), 1, ASKS_MAX);
+        return Math.clamp(said.number("p", partner.reachedAt), 0, 65_535);
+    }
+
+    /** Whom we are connected with since we last told them, and with whom no more; empty where nothing has changed. */
+    static Optional<Bytes> contacts(Partner to, Collection<Partner> partners, int pieces) {
+        List<Endpoint> added = new ArrayList<>();
+        ByteArrayOutputStream flags = new ByteArrayOutputStream();
+        ByteArrayOutputStream flagsV6 = new ByteArrayOutputStream();
+        Set<Endpoint> now = new HashSet<>();
+        for (Partner other : partners) {
+            if (other != to && (other.dialed || other.reachedAt != 0)) {
+                now.add(other.address());
+                if (added.size() < TOLD_MAX && to.toldOf.add(other.address())) {
+                    added.add(other.address());
+                    (other.at.ip().v4() ? flags : flagsV6)
+                            .write((other.isSeed(pieces) ? SEED : 0) | (other.dialed ? REACHED : 0));
+                }
+            }
+        }
+        List<Endpoint> dropped = to.toldOf.stream()
+                .filter(one -> !now.contains(one))
+                .limit(TOLD_MAX)
+                .toList();
+        dropped.forEach(to.toldOf::remove);
+        if (added.isEmpty() && dropped.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, byte[]> all = new LinkedHashMap<>();
+        all.put("added", Bencode.bytes(PackedPeers.pack(added, true)));
+        all.put("added.f", Bencode.bytes(flags.toByteArray()));
+        all.put("dropped", Bencode.bytes(PackedPeers.pack(dropped, true)));
+        all.put("added6", Bencode.bytes(PackedPeers.pack(added, false)));
+        all.put("added6.f", Bencode.bytes(flagsV6.toByteArray()));
+        all.put("dropped6", Bencode.bytes(PackedPeers.pack(dropped, false)));
+        return Optional.of(Bytes.wrap(Bencode.table(all)));
+    }
+
+    /** Whom they are connected with. */
+    static List<Endpoint> told(Bytes body) {
+        Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
+        List<Endpoint> all = new ArrayList<>(PackedPeers.unpack(said.bytes("added"), true, 2 * TOLD_MAX));
+        all.addAll(PackedPeers.unpack(said.bytes("added6"), false, 2 * TOLD_MAX));
+        return all;
+    }
+}

@@ -1,0 +1,165 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Bencoded;
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The torrent itself, as peers give it to each other (BEP 9). It is fetched whole from each of a few, so that nobody spoils what others gave. */
+final class Metadata {
+    private static final int PART_BYTES = 16 << 10;
+    private static final int BYTES_MAX = 32 << 20;
+    private static final int GIVERS_MAX = 3;
+    private static final int VALUES_MAX = 100;
+    /** Nobody needs it more often, and it costs us much more than the question costs him. */
+    private static final int TIMES_MAX = 3;
+
+    private static final long SECOND = 1_000_000_000L;
+    /** Who gives no part for so long makes room for another. */
+    private static final long PATIENCE_NS = 10 * SECOND;
+    /** Who has refused or kept silent may have it later. */
+    private static final long AGAIN_NS = 60 * SECOND;
+
+    private static final int REQUEST = 0;
+    private static final int DATA = 1;
+    private static final int REJECT = 2;
+
+    private final Bytes infoHash;
+    private @Nullable Bytes info;
+    private final Map<Integer, Fetch> fetches = new HashMap<>();
+
+    /** What has come from one peer: memory is taken as it comes, whatever length he has told. */
+    private static final class Fetch {
+        final Partner from;
+        final int bytes;
+        final ByteArrayOutputStream all = new ByteArrayOutputStream();
+        long untilNs;
+
+        Fetch(Partner from, long nowNs) {
+            this.from = from;
+            bytes = from.metadataBytes;
+            untilNs = nowNs + PATIENCE_NS;
+        }
+
+        int parts() {
+            return all.size() / PART_BYTES;
+        }
+    }
+
+    Metadata(Bytes infoHash) {
+        this.infoHash = infoHash;
+    }
+
+    void known(Bytes whole) {
+        info = whole;
+        fetches.clear();
+    }
+
+    /** The length that we tell; 0 while we know nothing. */
+    int bytes() {
+        return info == null ? 0 : info.length();
+    }
+
+    /** What to ask a peer who has it; empty where others give it, or we have it. */
+    Optional<Bytes> begin(Partner partner, long nowNs) {
+        if (info != null
+                || partner.metadataKind == 0
+                || partner.metadataBytes < 1
+                || partner.metadataBytes > BYTES_MAX
+                || fetches.size() >= GIVERS_MAX
+                || partner.metadataAgainNs > nowNs
+                || fetches.containsKey(partner.peer)) {
+            return Optional.empty();
+        }
+        fetches.put(partner.peer, new Fetch(partner, nowNs));
+        return Optional.of(message(REQUEST, 0, Map.of()));
+    }
+
+    void leave(Partner partner) {
+        fetches.remove(partner.peer);
+    }
+
+    /** Once a second: does not wait for the silent. */
+    void tick(long nowNs) {
+        fetches.values().removeIf(fetch -> {
+            boolean silent = fetch.untilNs <= nowNs;
+            fetch.from.metadataAgainNs = silent ? nowNs + AGAIN_NS : fetch.from.metadataAgainNs;
+            return silent;
+        });
+    }
+
+    private static Bytes message(int type, int part, Map<String, byte[]> more) {
+        Map<String, byte[]> all = new HashMap<>(more);
+        all.put("msg_type", Bencode.number(type));
+        all.put("piece", Bencode.number(part));
+        return Bytes.wrap(Bencode.table(all));
+    }
+
+    /** What has come of a message. */
+    sealed interface Outcome {
+        record Nothing() implements Outcome {}
+
+        record Answer(Bytes message) implements Outcome {}
+
+        record Whole(Bytes info) implements Outcome {}
+
+        /** They have given something else. */
+        record Wrong() implements Outcome {}
+    }
+
+    /** @throws IllegalArgumentException for what is no such message */
+    Outcome received(Partner partner, Bytes body, long nowNs) {
+        Bencoded message = Bencoded.first(body.shared(), VALUES_MAX);
+        int part = (int) message.number("piece", -1);
+        return switch ((int) message.number("msg_type", -1)) {
+            case REQUEST -> new Outcome.Answer(answer(partner, part));
+            case DATA -> data(partner, part, body.slice(message.end(), body.length()), nowNs);
+            case REJECT -> {
+                fetches.remove(partner.peer);
+                partner.metadataAgainNs = nowNs + AGAIN_NS;
+                yield new Outcome.Nothing();
+            }
+            default -> new Outcome.Nothing();
+        };
+    }
+
+    private Bytes answer(Partner to, int part) {
+        Bytes whole = info;
+        if (whole == null
+                || part < 0
+                || (long) part * PART_BYTES >= whole.length()
+                || to.metadataGiven >= TIMES_MAX * (long) whole.length()) {
+            return message(REJECT, Math.max(0, part), Map.of());
+        }
+        int from = part * PART_BYTES;
+        to.metadataGiven += Math.min(PART_BYTES, whole.length() - from);
+        return Bytes.concat(
+                message(DATA, part, Map.of("total_size", Bencode.number(whole.length()))),
+                whole.slice(from, Math.min(whole.length(), from + PART_BYTES)));
+    }
+
+    private Outcome data(Partner partner, int part, Bytes data, long nowNs) {
+        Fetch fetch = fetches.get(partner.peer);
+        if (fetch == null || part != fetch.parts()) {
+            return new Outcome.Nothing();
+        }
+        if (data.length() != Math.min(PART_BYTES, fetch.bytes - fetch.all.size())) {
+            return new Outcome.Wrong();
+        }
+        fetch.all.writeBytes(data.shared());
+        fetch.untilNs = nowNs + PATIENCE_NS;
+        if (fetch.all.size() < fetch.bytes) {
+            return new Outcome.Answer(message(REQUEST, fetch.parts(), Map.of()));
+        }
+        fetches.remove(partner.peer);
+        byte[] all = fetch.all.toByteArray();
+        boolean right = Bytes.wrap(Hashes.sha1(all)).equals(infoHash)
+                || Bytes.wrap(Hashes.sha256(all)).slice(0, infoHash.length()).equals(infoHash);
+        return right ? new Outcome.Whole(Bytes.wrap(all)) : new Outcome.Wrong();
+    }
+}

@@ -1,0 +1,257 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.wire.WireMessage.Block;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which block is asked for next. A piece comes from one peer as long as that goes on, so that who has given a wrong one is known; one that nobody gives any more is gone
+ * on with before another is begun, which is the rarest. When everything is asked for, the last blocks are asked of several.
+ */
+final class Picker {
+    static final int NONE = -1;
+    static final int BLOCK_BYTES = 16 << 10;
+    /** The first pieces are chosen by luck: what is rare comes slowly, and one needs something to give. */
+    private static final int FIRST = 4;
+
+    private final int pieceBytes;
+    private final Map<Integer, Integer> shorter;
+    private final int lastBytes;
+    private final BitSet have;
+    private final int[] copies;
+    private final Map<Integer, Begun> begun = new LinkedHashMap<>();
+    /** Neither here nor begun. */
+    private final BitSet missing = new BitSet();
+    /** Those that were wrong when several had given them, and are taken from one. */
+    private final BitSet fromOne = new BitSet();
+
+    Picker(Metainfo torrent, BitSet have) {
+        pieceBytes = torrent.pieceBytes();
+        shorter = torrent.shorter();
+        lastBytes = torrent.lastBytes();
+        this.have = (BitSet) have.clone();
+        copies = new int[torrent.pieces()];
+        missing.set(0, torrent.pieces());
+        missing.andNot(have);
+    }
+
+    /** A piece of which some was asked for. */
+    private static final class Begun {
+        final int piece;
+        final int[] askers;
+        final BitSet came = new BitSet();
+        final Set<Integer> givers = new TreeSet<>();
+        /** Who gives it at present. */
+        int giver = NONE;
+        /** How many blocks nobody was asked for. */
+        int free;
+
+        Begun(int piece, int blocks) {
+            this.piece = piece;
+            askers = new int[blocks];
+            free = blocks;
+        }
+
+        int nextFree() {
+            for (int i = 0; i < askers.length; i++) {
+                if (askers[i] == 0 && !came.get(i)) {
+                    return i;
+                }
+            }
+            return NONE;
+        }
+    }
+
+    BitSet have() {
+        return have;
+    }
+
+    boolean has(int piece) {
+        return have.get(piece);
+    }
+
+    boolean complete() {
+        return have.cardinality() == copies.length;
+    }
+
+    int pieces() {
+        return copies.length;
+    }
+
+    int bytesOf(int piece) {
+        return shorter.getOrDefault(piece, pieceBytes);
+    }
+
+    /** How much of a piece others may ask for: in version 2 some want the zeros behind a file, too. */
+    int givenOf(int piece) {
+        return piece == copies.length - 1 ? lastBytes : pieceBytes;
+    }
+
+    void count(int piece, int change) {
+        copies[piece] += change;
+    }
+
+    /** What this partner is to give next. */
+    Optional<Block> next(Partner partner, RandomGenerator random) {
+        Begun chosen = begun.get(partner.giving);
+        if (chosen == null || chosen.free == 0) {
+            chosen = choose(partner, random);
+        }
+        if (chosen == null) {
+            return again(partner);
+        }
+        partner.giving = chosen.piece;
+        chosen.giver = partner.peer;
+        int number = chosen.nextFree();
+        chosen.askers[number]++;
+        chosen.free--;
+        return Optional.of(block(chosen.piece, number));
+    }
+
+    private Block block(int piece, int number) {
+        int begin = number * BLOCK_BYTES;
+        return new Block(piece, begin, Math.min(BLOCK_BYTES, bytesOf(piece) - begin));
+    }
+
+    private @Nullable Begun choose(Partner partner, RandomGenerator random) {
+        Begun shared = null;
+        for (Begun one : begun.values()) {
+            if (one.free > 0 && partner.has.get(one.piece)) {
+                if (one.giver == NONE) {
+                    return one;
+                }
+                shared = !fromOne.get(one.piece) && shared == null ? one : shared;
+            }
+        }
+        int piece = rarest(partner, random);
+        if (piece == NONE) {
+            return shared;
+        }
+        missing.clear(piece);
+        Begun made = new Begun(piece, Math.ceilDiv(bytesOf(piece), BLOCK_BYTES));
+        begun.put(piece, made);
+        return made;
+    }
+
+    private int rarest(Partner partner, RandomGenerator random) {
+        boolean byLuck = have.cardinality() < FIRST;
+        int chosen = NONE;
+        int ties = 0;
+        for (int piece = missing.nextSetBit(0); piece >= 0; piece = missing.nextSetBit(piece + 1)) {
+            if (!partner.has.get(piece)) {
+                continue;
+            }
+            if (chosen == NONE || (!byLuck && copies[piece] < copies[chosen])) {
+                chosen = piece;
+                ties = 1;
+            } else if (byLuck || copies[piece] == copies[chosen]) {
+                // Each of those that are alike is equally likely in the end.
+                ties++;
+                chosen = random.nextInt(ties) == 0 ? piece : chosen;
+            }
+        }
+        return chosen;
+    }
+
+    /** Everything is asked for: a block that another has not brought yet, one at a time. */
+    private Optional<Block> again(Partner partner) {
+        if (!partner.asked.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Begun one : begun.values()) {
+            if (!partner.has.get(one.piece) || fromOne.get(one.piece)) {
+                continue;
+            }
+            for (int i = 0; i < one.askers.length; i++) {
+                if (one.askers[i] == 1 && !one.came.get(i)) {
+                    one.askers[i]++;
+                    return Optional.of(block(one.piece, i));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Somebody will not bring a block after all. */
+    void release(Block block) {
+        Begun one = begun.get(block.piece());
+        if (one == null) {
+            return;
+        }
+        int number = block.begin() / BLOCK_BYTES;
+        one.askers[number]--;
+        if (one.askers[number] == 0 && !one.came.get(number)) {
+            one.free++;
+        }
+    }
+
+    /** Somebody brings a block after all that others may be asked for; whether it is still missing. */
+    boolean reclaim(Block block) {
+        Begun one = begun.get(block.piece());
+        int number = block.begin() / BLOCK_BYTES;
+        if (one == null || one.came.get(number)) {
+            return false;
+        }
+        one.free -= one.askers[number] == 0 ? 1 : 0;
+        one.askers[number]++;
+        return true;
+    }
+
+    /** Somebody gives a piece no more. */
+    void leave(Partner partner) {
+        Begun one = begun.get(partner.giving);
+        if (one != null && one.giver == partner.peer) {
+            one.giver = NONE;
+        }
+        partner.giving = NONE;
+    }
+
+    /** What became of a block that came. */
+    enum Arrival {
+        /** It was here already. */
+        KNOWN,
+        NEW,
+        /** Others were asked for it, too. */
+        NEW_ASKED_OF_MORE,
+    }
+
+    Arrival came(Block block, int from) {
+        Begun one = begun.get(block.piece());
+        int number = block.begin() / BLOCK_BYTES;
+        if (one == null || one.came.get(number)) {
+            return Arrival.KNOWN;
+        }
+        one.came.set(number);
+        one.givers.add(from);
+        one.askers[number]--;
+        return one.askers[number] > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
+    }
+
+    /** Whether all of a piece has come. */
+    boolean whole(int piece) {
+        Begun one = begun.get(piece);
+        return one != null && one.came.cardinality() == one.askers.length;
+    }
+
+    void right(int piece) {
+        begun.remove(piece);
+        have.set(piece);
+    }
+
+    /** Forgets what came of a piece; who has given it. */
+    List<Integer> wrong(int piece) {
+        Begun one = begun.remove(piece);
+        missing.set(piece);
+        fromOne.set(piece);
+        return one == null ? List.of() : new ArrayList<>(one.givers);
+    }
+}

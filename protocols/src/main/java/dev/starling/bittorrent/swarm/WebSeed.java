@@ -1,0 +1,244 @@
+package dev.starling.bittorrent.swarm;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.wire.WireHandshake;
+import dev.starling.bittorrent.wire.WireMessage;
+import dev.starling.bittorrent.wire.WireMessage.Block;
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.identity.Hashes;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * A web server that has the files, too (BEP 19), as a peer of a {@link TorrentMachine}: it has everything, and answers requests out of stretches that it is asked for, one at
+ * a time. A stretch begins with a block that is wanted and ends with its piece, since the rest is wanted next.
+ */
+public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int STRETCH_MAX = 4 << 20;
+    private static final long AGAIN_NS = 10 * SECOND;
+    private static final int FAILURES_MAX = 5;
+
+    /** What it is told. */
+    public sealed interface Input {
+        /** Begins. */
+        record Start() implements Input {}
+
+        /** What the swarm says to this peer. */
+        record Said(WireMessage message) implements Input {}
+
+        /** The part that was asked for last. */
+        record Fetched(byte[] bytes) implements Input {}
+
+        /** The server has not given it. */
+        record Failed() implements Input {}
+
+        record Tick() implements Input {}
+    }
+
+    /** What it wants. */
+    public sealed interface Output {
+        /** To the swarm. */
+        record Say(WireMessage message) implements Output {}
+
+        /** A part of a file: so many bytes from a place on. */
+        record Fetch(String address, long begin, int bytes) implements Output {}
+
+        /** The server is of no use. */
+        record GiveUp() implements Output {}
+    }
+
+    private final Metainfo torrent;
+    private final String address;
+    private final Set<Block> wanted = new LinkedHashSet<>();
+    /** Parts of the stretch that have not come. */
+    private final ArrayDeque<Part> missing = new ArrayDeque<>();
+
+    private int piece = -1;
+    private int begin;
+    private byte[] stretch = {};
+    private boolean fetching;
+    private int failures;
+    private long againNs = Env.NEVER;
+
+    /**
+     * Some bytes of a file.
+     *
+     * @param at where they belong in the stretch
+     */
+    private record Part(Metainfo.File file, long begin, int bytes, int at) {}
+
+    /** @param address one of {@link Metainfo#webSeeds} */
+    public WebSeed(Metainfo torrent, String address) {
+        this.torrent = torrent;
+        this.address = address;
+    }
+
+    /** As which peer it takes part. */
+    public WireHandshake handshake() {
+        Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8(address).shared()));
+        return new WireHandshake(torrent.infoHash(), id, true, false, false);
+    }
+
+    @Override
+    public long deadlineNs() {
+        return againNs;
+    }
+
+    @Override
+    public void handle(Input input, Env<? super Output> env) {
+        if (failures > FAILURES_MAX) {
+            return;
+        }
+        switch (input) {
+            case Input.Start _ -> {
+                say(new WireMessage.AllOrNone(true), env);
+                say(new WireMessage.Choke(false), env);
+            }
+            case Input.Said(WireMessage message) -> said(message, env);
+            case Input.Fetched(byte[] bytes) -> fetched(bytes, env);
+            case Input.Failed _ -> failed(env);
+            case Input.Tick _ -> {
+                if (env.nowNs() >= againNs) {
+                    againNs = Env.NEVER;
+                    say(new WireMessage.Choke(false), env);
+                }
+            }
+        }
+    }
+
+    private static void say(WireMessage message, Env<? super Output> env) {
+        env.out(new Output.Say(message));
+    }
+
+    private void said(WireMessage message, Env<? super Output> env) {
+        switch (message) {
+            case WireMessage.KeepAlive m -> say(m, env);
+            case WireMessage.Request m -> {
+                if (againNs == Env.NEVER) {
+                    wanted.add(m.block());
+                    further(env);
+                } else {
+                    say(new WireMessage.Reject(m.block()), env);
+                }
+            }
+            case WireMessage.Cancel m -> {
+                if (wanted.remove(m.block())) {
+                    say(new WireMessage.Reject(m.block()), env);
+                }
+            }
+            // It has everything, wants nothing and knows no extensions.
+            case WireMessage.Choke _,
+                    WireMessage.Interest _,
+                    WireMessage.Have _,
+                    WireMessage.Pieces _,
+                    WireMessage.AllOrNone _,
+                    WireMessage.Reject _,
+                    WireMessage.Data _,
+                    WireMessage.DhtPort _,
+                    WireMessage.Hint _,
+                    WireMessage.Extended _,
+                    WireMessage.Other _ -> {}
+        }
+    }
+
+    /** Gives what is there, and asks for the next stretch. */
+    private void further(Env<? super Output> env) {
+        if (fetching) {
+            return;
+        }
+        for (Iterator<Block> all = wanted.iterator(); all.hasNext(); ) {
+            Block block = all.next();
+            int from = block.begin() - begin;
+            if (block.piece() == piece && from >= 0 && from + block.length() <= stretch.length) {
+                all.remove();
+                byte[] data = Bytes.of(stretch, from, block.length()).shared();
+                say(new WireMessage.Data(block.piece(), block.begin(), data, 0), env);
+            }
+        }
+        if (!wanted.isEmpty()) {
+            begin(wanted.iterator().next());
+            ask(env);
+        }
+    }
+
+    private void begin(Block first) {
+        piece = first.piece();
+        begin = first.begin();
+        stretch = new byte[Math.min(torrent.bytesOf(piece) - begin, Math.max(STRETCH_MAX, first.length()))];
+        long from = (long) piece * torrent.pieceBytes() + begin;
+        long to = from + stretch.length;
+        long at = 0;
+        for (Metainfo.File file : torrent.files()) {
+            long begins = Math.max(from, at);
+            long ends = Math.min(to, at + file.bytes());
+            if (begins < ends && !file.padding()) {
+                missing.add(new Part(file, begins - at, (int) (ends - begins), (int) (begins - from)));
+            }
+            at += file.bytes();
+        }
+    }
+
+    private void ask(Env<? super Output> env) {
+        Part next = missing.peek();
+        fetching = next != null;
+        if (next == null) {
+            further(env);
+        } else {
+            env.out(new Output.Fetch(address(next.file()), next.begin(), next.bytes()));
+        }
+    }
+
+    /** Where a file is: a folder's address gets its name, and those of the files in it. */
+    private String address(Metainfo.File file) {
+        boolean folder = address.endsWith("/");
+        if (!torrent.folder()) {
+            return folder ? address + encoded(torrent.name()) : address;
+        }
+        StringBuilder all = new StringBuilder(folder ? address : address + "/").append(encoded(torrent.name()));
+        for (String name : file.path().split("/")) {
+            all.append('/').append(encoded(name));
+        }
+        return all.toString();
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private void fetched(byte[] bytes, Env<? super Output> env) {
+        Part part = missing.peek();
+        if (part == null || part.bytes() != bytes.length) {
+            failed(env);
+            return;
+        }
+        missing.remove();
+        failures = 0;
+        System.arraycopy(bytes, 0, stretch, part.at(), bytes.length);
+        ask(env);
+    }
+
+    /** Others are asked meanwhile. */
+    private void failed(Env<? super Output> env) {
+        fetching = false;
+        missing.clear();
+        stretch = new byte[0];
+        failures++;
+        if (failures > FAILURES_MAX) {
+            env.out(new Output.GiveUp());
+            return;
+        }
+        againNs = env.nowNs() + (AGAIN_NS << failures);
+        say(new WireMessage.Choke(true), env);
+        for (Block block : wanted) {
+            say(new WireMessage.Reject(block), env);
+        }
+        wanted.clear();
+    }
+}

@@ -1,0 +1,173 @@
+package dev.starling.bittorrent.tracker;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Bencoded;
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The questions and answers of trackers that are asked by HTTP. */
+public final class HttpTracker {
+    private static final int VALUES_MAX = 20_000;
+    private static final int PEERS_MAX = 1_000;
+    private static final int SOON_SECONDS = 120;
+    private static final String PLAIN = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
+
+    private HttpTracker() {}
+
+    /** The address that asks. */
+    public static String question(String tracker, Announce announce) {
+        return tracker
+                + (tracker.indexOf('?') < 0 ? "?" : "&")
+                + "info_hash=" + encoded(announce.infoHash())
+                + "&peer_id=" + encoded(announce.peerId())
+                + "&port=" + announce.port()
+                + "&uploaded=" + announce.sent()
+                + "&downloaded=" + announce.received()
+                + "&left=" + announce.left()
+                + "&compact=1&numwant=" + announce.wanted()
+                + (announce.event() == Announce.Event.NONE
+                        ? ""
+                        : "&event=" + announce.event().name().toLowerCase(Locale.ROOT));
+    }
+
+    private static String encoded(Bytes bytes) {
+        StringBuilder text = new StringBuilder();
+        for (byte b : bytes.shared()) {
+            char letter = (char) (b & 0xff);
+            if (PLAIN.indexOf(letter) >= 0) {
+                text.append(letter);
+            } else {
+                text.append('%').append(Bytes.of(b).hex());
+            }
+        }
+        return text.toString();
+    }
+
+    /**
+     * What a tracker has answered.
+     *
+     * @throws IllegalArgumentException for a refusal, with its reason, and for nonsense
+     */
+    public static Announce.Answer answer(byte[] body) {
+        Bencoded said = Bencoded.read(body, VALUES_MAX);
+        said.get("failure reason").flatMap(Bencoded::text).ifPresent(reason -> {
+            throw new IllegalArgumentException("it refuses: " + reason);
+        });
+        if (!said.isTable()) {
+            throw new IllegalArgumentException("it answers nonsense");
+        }
+        List<Endpoint> peers = new ArrayList<>(PackedPeers.unpack(said.bytes("peers"), true, PEERS_MAX));
+        peers.addAll(PackedPeers.unpack(said.bytes("peers6"), false, PEERS_MAX));
+        for (Bencoded peer : said.items("peers")) {
+            Endpoint at = endpoint(peer);
+            if (at != null && peers.size() < PEERS_MAX) {
+                peers.add(at);
+            }
+        }
+        // Who has found nobody need not wait for the usual time (BEP 3).
+        long usual = said.number("interval", 1800);
+        return new Announce.Answer(
+                Math.clamp(peers.size() <= 1 ? said.number("min interval", usual) : usual, 0, 1 << 20),
+                Math.clamp(said.number("complete", 0), 0, Integer.MAX_VALUE),
+                Math.clamp(said.number("incomplete", 0), 0, Integer.MAX_VALUE),
+                peers);
+    }
+
+    /** Null for a name or nonsense. */
+    private static @Nullable Endpoint endpoint(Bencoded peer) {
+        try {
+            return new Endpoint(IpAddress.parse(peer.text("ip", "")), Math.clamp(peer.number("port", 0), 0, 65_535));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    // ---- the other side
+
+    /**
+     * What a peer has asked.
+     *
+     * @param query what stands behind the question mark
+     * @throws IllegalArgumentException for an incomplete one, with the reason
+     */
+    public static Announce asked(String query) {
+        Map<String, Bytes> given = new HashMap<>();
+        for (String part : query.split("&", 50)) {
+            int equals = part.indexOf('=');
+            if (equals > 0) {
+                given.put(part.substring(0, equals), decoded(part.substring(equals + 1)));
+            }
+        }
+        Bytes infoHash = given.getOrDefault("info_hash", Bytes.EMPTY);
+        Bytes peerId = given.getOrDefault("peer_id", Bytes.EMPTY);
+        long port = number(given, "port", 0);
+        if (infoHash.length() != 20 || peerId.length() != 20 || port < 1 || port > 65_535) {
+            throw new IllegalArgumentException("info_hash and peer_id have 20 bytes, port is 1 to 65535");
+        }
+        Announce.Event event = Announce.Event.NONE;
+        for (Announce.Event one : Announce.Event.values()) {
+            event = one.name()
+                            .toLowerCase(Locale.ROOT)
+                            .equals(given.getOrDefault("event", Bytes.EMPTY).text())
+                    ? one
+                    : event;
+        }
+        return new Announce(
+                infoHash,
+                peerId,
+                (int) port,
+                number(given, "uploaded", 0),
+                number(given, "downloaded", 0),
+                number(given, "left", 1),
+                event,
+                Math.clamp(number(given, "numwant", 50), 0, 200));
+    }
+
+    private static long number(Map<String, Bytes> given, String name, long otherwise) {
+        String text = given.getOrDefault(name, Bytes.EMPTY).text();
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : otherwise;
+    }
+
+    /** Any bytes, percent signs undone. */
+    private static Bytes decoded(String text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) == '%' && i + 2 < text.length() && isHex(text, i + 1)) {
+                bytes.write(Integer.parseInt(text, i + 1, i + 3, 16));
+                i += 2;
+            } else {
+                bytes.write(text.charAt(i) == '+' ? ' ' : text.charAt(i));
+            }
+        }
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    private static boolean isHex(String text, int at) {
+        return Character.digit(text.charAt(at), 16) >= 0 && Character.digit(text.charAt(at + 1), 16) >= 0;
+    }
+
+    /** The answer in the short form, which all programs ask for. */
+    public static byte[] encode(Announce.Answer answer) {
+        return Bencode.table(Map.of(
+                "interval", Bencode.number(answer.againSeconds()),
+                "min interval", Bencode.number(Math.min(answer.againSeconds(), SOON_SECONDS)),
+                "complete", Bencode.number(answer.seeds()),
+                "incomplete", Bencode.number(answer.leeches()),
+                "peers", Bencode.bytes(PackedPeers.pack(answer.peers(), true)),
+                "peers6", Bencode.bytes(PackedPeers.pack(answer.peers(), false))));
+    }
+
+    /** A refusal. */
+    public static byte[] refusal(String reason) {
+        return Bencode.table(Map.of("failure reason", Bencode.text(reason)));
+    }
+}

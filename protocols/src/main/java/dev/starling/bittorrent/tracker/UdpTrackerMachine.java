@@ -1,0 +1,203 @@
+package dev.starling.bittorrent.tracker;
+
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.tables.ExpiringMap;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Asks trackers by datagrams (BEP 15): a number that proves our address first, then the question. */
+public final class UdpTrackerMachine
+        implements Machine<DatagramInput<UdpTrackerMachine.Question>, DatagramOutput<UdpTrackerMachine.Told>> {
+    static final long PROTOCOL = 0x41727101980L;
+    static final int CONNECT = 0;
+    static final int ANNOUNCE = 1;
+    static final int ERROR = 3;
+
+    private static final long SECOND = 1_000_000_000L;
+    /** Doubled each time. BEP 15 goes on for an hour, while there may be other trackers. */
+    private static final long PATIENCE_NS = 15 * SECOND;
+
+    private static final int TRIES = 3;
+    private static final long CONNECTED_NS = 60 * SECOND;
+    private static final int CONNECTED_MAX = 1_000;
+    private static final int PEERS_MAX = 1_000;
+    private static final int HEAD_BYTES = 20;
+    private static final int DATAGRAM_BYTES_MAX = 1_400;
+    private static final byte URL_DATA = 2;
+    private static final int PORTION_BYTES = 255;
+    private static final int PATH_BYTES_MAX = 4 * PORTION_BYTES;
+    /** Who lacks something and has found nobody asks again sooner than usual. */
+    private static final int SOON_SECONDS = 300;
+
+    /**
+     * Something to ask a tracker.
+     *
+     * @param token comes back with the answer
+     * @param path what stands behind the port in the tracker's address: some tell their users by it (BEP 41)
+     */
+    public record Question(long token, Endpoint tracker, Announce announce, String path) {
+        /** Without one. */
+        public Question(long token, Endpoint tracker, Announce announce) {
+            this(token, tracker, announce, "");
+        }
+    }
+
+    /** What has become of a question. */
+    public sealed interface Told {
+        record Answered(long token, Announce.Answer answer) implements Told {}
+
+        record Failed(long token, String reason) implements Told {}
+    }
+
+    private static final class Asking {
+        final Question question;
+        int tries;
+        boolean connecting;
+        long untilNs;
+
+        Asking(Question question) {
+            this.question = question;
+        }
+    }
+
+    private final int key;
+    /** By the number that the answer repeats. */
+    private final Map<Integer, Asking> asking = new HashMap<>();
+
+    private final ExpiringMap<Endpoint, Long> connected = new ExpiringMap<>(CONNECTED_MAX);
+
+    /** @param key by which a tracker knows us again when our address has changed */
+    public UdpTrackerMachine(int key) {
+        this.key = key;
+    }
+
+    @Override
+    public long deadlineNs() {
+        return asking.values().stream().mapToLong(one -> one.untilNs).min().orElse(Env.NEVER);
+    }
+
+    @Override
+    public void handle(DatagramInput<Question> input, Env<? super DatagramOutput<Told>> env) {
+        switch (input) {
+            case DatagramInput.Command<Question> in -> ask(new Asking(in.command()), env);
+            case DatagramInput.Received<Question> in -> received(in.from(), in.data(), env);
+            case DatagramInput.Tick<Question> in -> {
+                for (Map.Entry<Integer, Asking> one : List.copyOf(asking.entrySet())) {
+                    if (one.getValue().untilNs <= env.nowNs()) {
+                        asking.remove(one.getKey());
+                        // It may have begun anew and know no number of before.
+                        connected.remove(one.getValue().question.tracker(), env.nowNs());
+                        again(one.getValue(), env);
+                    }
+                }
+            }
+            case DatagramInput.SocketOpened<Question> in -> {}
+            case DatagramInput.SocketFailed<Question> in -> {}
+        }
+    }
+
+    private void again(Asking one, Env<? super DatagramOutput<Told>> env) {
+        if (one.tries < TRIES) {
+            ask(one, env);
+        } else {
+            tell(new Told.Failed(one.question.token(), "no answer"), env);
+        }
+    }
+
+    private static void tell(Told told, Env<? super DatagramOutput<Told>> env) {
+        env.out(new DatagramOutput.Notify<>(told));
+    }
+
+    private void ask(Asking one, Env<? super DatagramOutput<Told>> env) {
+        Long connection = connected.get(one.question.tracker(), env.nowNs());
+        one.connecting = connection == null;
+        one.untilNs = env.nowNs() + (PATIENCE_NS << one.tries);
+        one.tries++;
+        int number = env.random().nextInt();
+        asking.put(number, one);
+        ByteBuffer data = ByteBuffer.allocate(DATAGRAM_BYTES_MAX);
+        if (connection == null) {
+            data.putLong(PROTOCOL).putInt(CONNECT).putInt(number);
+        } else {
+            Announce announce = one.question.announce();
+            data.putLong(connection)
+                    .putInt(ANNOUNCE)
+                    .putInt(number)
+                    .put(announce.infoHash().shared())
+                    .put(announce.peerId().shared())
+                    .putLong(announce.received())
+                    .putLong(announce.left())
+                    .putLong(announce.sent())
+                    .putInt(announce.event().ordinal())
+                    .putInt(0)
+                    .putInt(key)
+                    .putInt(announce.wanted())
+                    .putShort((short) announce.port());
+            putPath(one.question.path(), data);
+        }
+        env.out(new DatagramOutput.Send<>(
+                0,
+                one.question.tracker(),
+                Bytes.of(data.array(), 0, data.position()).toArray()));
+    }
+
+    /** In portions whose length fits into a byte. */
+    private static void putPath(String path, ByteBuffer to) {
+        byte[] all = path.getBytes(StandardCharsets.UTF_8);
+        for (int at = 0; at < Math.min(all.length, PATH_BYTES_MAX); at += PORTION_BYTES) {
+            int count = Math.min(PORTION_BYTES, all.length - at);
+            to.put(URL_DATA).put((byte) count).put(all, at, count);
+        }
+    }
+
+    private void received(Endpoint from, byte[] datagram, Env<? super DatagramOutput<Told>> env) {
+        ByteBuffer data = ByteBuffer.wrap(datagram);
+        if (data.remaining() < 8) {
+            return;
+        }
+        int action = data.getInt();
+        int number = data.getInt();
+        Asking one = asking.get(number);
+        if (one == null || !one.question.tracker().equals(from)) {
+            return;
+        }
+        if (action == CONNECT && one.connecting && data.remaining() >= Long.BYTES) {
+            asking.remove(number);
+            connected.put(from, data.getLong(), env.nowNs() + CONNECTED_NS);
+            one.tries--;
+            ask(one, env);
+        } else if (action == ANNOUNCE && !one.connecting && data.remaining() >= HEAD_BYTES - 8) {
+            asking.remove(number);
+            int again = data.getInt();
+            int leeches = data.getInt();
+            int seeds = data.getInt();
+            Bytes packed = Bytes.of(datagram, data.position(), data.remaining());
+            List<Endpoint> peers =
+                    new ArrayList<>(PackedPeers.unpack(packed, from.ip().v4(), PEERS_MAX));
+            Announce.Answer answer = new Announce.Answer(again, seeds, leeches, peers);
+            // Some tell who asks of himself.
+            boolean soon = peers.size() <= 1 && one.question.announce().left() > 0;
+            tell(
+                    new Told.Answered(
+                            one.question.token(),
+                            soon ? new Announce.Answer(Math.min(again, SOON_SECONDS), seeds, leeches, peers) : answer),
+                    env);
+        } else if (action == ERROR) {
+            asking.remove(number);
+            connected.remove(from, env.nowNs());
+            String reason =
+                    Bytes.of(datagram, data.position(), data.remaining()).text();
+            tell(new Told.Failed(one.question.token(), "it refuses: " + reason), env);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package dev.starling.bittorrent.tracker;
+
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.identity.Hashes;
+import java.nio.ByteBuffer;
+
+/**
+ * Answers those who ask by datagrams (BEP 15). The number that proves an address is computed, not kept, and an answer to who has not proven his is no longer than the question.
+ */
+public final class UdpTrackerServer implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
+    private static final long MINUTE_NS = 60_000_000_000L;
+    private static final int QUESTION_BYTES = 16;
+    private static final int ANNOUNCE_BYTES = 98;
+    private static final int SCRAPE = 2;
+    private static final int WANTED_MAX = 200;
+    private static final int HASH_BYTES = 20;
+    private static final int COUNTS_BYTES = 12;
+    /** As many as BEP 15 allows. */
+    private static final int SWARMS_MAX = 74;
+
+    /** Where announcements go, which others make by HTTP. */
+    public interface Desk {
+        Announce.Answer announce(Announce asked, Endpoint from);
+    }
+
+    private final Desk desk;
+    private final byte[] secret;
+
+    /** @param secret nobody else knows it */
+    public UdpTrackerServer(Desk desk, Bytes secret) {
+        this.desk = desk;
+        this.secret = secret.toArray();
+    }
+
+    @Override
+    public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<Void>> env) {
+        if (input instanceof DatagramInput.Received<Void> in && in.data().length >= QUESTION_BYTES) {
+            ByteBuffer data = ByteBuffer.wrap(in.data());
+            long connection = data.getLong();
+            int action = data.getInt();
+            int number = data.getInt();
+            long minute = env.nowNs() / MINUTE_NS;
+            if (action == UdpTrackerMachine.CONNECT && connection == UdpTrackerMachine.PROTOCOL) {
+                byte[] answer = ByteBuffer.allocate(QUESTION_BYTES)
+                        .putInt(action)
+                        .putInt(number)
+                        .putLong(proof(in.from(), minute))
+                        .array();
+                env.out(new DatagramOutput.Send<>(in.socket(), in.from(), answer));
+            } else if (isProof(connection, in.from(), minute)) {
+                env.out(new DatagramOutput.Send<>(in.socket(), in.from(), proven(in.from(), action, number, data)));
+            }
+        }
+    }
+
+    /** A number serves for two minutes at least. */
+    private boolean isProof(long connection, Endpoint from, long minute) {
+        return connection == proof(from, minute)
+                || connection == proof(from, minute - 1)
+                || connection == proof(from, minute - 2);
+    }
+
+    private long proof(Endpoint from, long minute) {
+        byte[] hash = Hashes.hmacSha256(
+                secret,
+                from.ip().toArray(),
+                ByteBuffer.allocate(12).putInt(from.port()).putLong(minute).array());
+        return ByteBuffer.wrap(hash).getLong();
+    }
+
+    private static byte[] refusal(int number, String text) {
+        byte[] reason = Bytes.utf8(text).shared();
+        return ByteBuffer.allocate(8 + reason.length)
+                .putInt(UdpTrackerMachine.ERROR)
+                .putInt(number)
+                .put(reason)
+                .array();
+    }
+
+    /** How many take part in some swarms (BEP 48): what somebody is told who leaves them. */
+    private byte[] counts(Endpoint from, int number, ByteBuffer data) {
+        int swarms = Math.min(data.remaining() / HASH_BYTES, SWARMS_MAX);
+        ByteBuffer answer =
+                ByteBuffer.allocate(8 + COUNTS_BYTES * swarms).putInt(SCRAPE).putInt(number);
+        Bytes nobody = Bytes.wrap(new byte[HASH_BYTES]);
+        for (int i = 0; i < swarms; i++) {
+            byte[] infoHash = new byte[HASH_BYTES];
+            data.get(infoHash);
+            Announce.Answer told = desk.announce(
+                    new Announce(Bytes.wrap(infoHash), nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from);
+            // How many have fetched everything is not counted.
+            answer.putInt(told.seeds()).putInt(0).putInt(told.leeches());
+        }
+        return answer.array();
+    }
+
+    private byte[] proven(Endpoint from, int action, int number, ByteBuffer data) {
+        if (action == SCRAPE) {
+            return counts(from, number, data);
+        }
+        if (action != UdpTrackerMachine.ANNOUNCE || data.limit() < ANNOUNCE_BYTES) {
+            return refusal(number, "no question that is known");
+        }
+        byte[] infoHash = new byte[HASH_BYTES];
+        byte[] peerId = new byte[HASH_BYTES];
+        data.get(infoHash).get(peerId);
+        long received = data.getLong();
+        long left = data.getLong();
+        long sent = data.getLong();
+        int event = Math.clamp(data.getInt(), 0, Announce.Event.values().length - 1);
+        data.getInt();
+        data.getInt();
+        int wanted = data.getInt();
+        int port = data.getShort() & 0xffff;
+        if (port == 0) {
+            return refusal(number, "port is 1 to 65535");
+        }
+        Announce.Answer told = desk.announce(
+                new Announce(
+                        Bytes.wrap(infoHash),
+                        Bytes.wrap(peerId),
+                        port,
+                        sent,
+                        received,
+                        left,
+                        Announce.Event.values()[event],
+                        wanted < 0 ? 50 : Math.min(wanted, WANTED_MAX)),
+                from);
+        byte[] peers = PackedPeers.pack(told.peers(), from.ip().v4()).shared();
+        return ByteBuffer.allocate(20 + peers.length)
+                .putInt(action)
+                .putInt(number)
+                .putInt(told.againSeconds())
+                .putInt(told.leeches())
+                .putInt(told.seeds())
+                .put(peers)
+                .array();
+    }
+}

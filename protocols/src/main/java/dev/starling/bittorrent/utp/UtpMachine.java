@@ -1,0 +1,190 @@
+package dev.starling.bittorrent.utp;
+
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** All streams of one port: see the package. */
+public final class UtpMachine implements Machine<DatagramInput<UtpWish>, DatagramOutput<UtpNews>> {
+    private static final int STREAMS_MAX = 500;
+    private static final int VERSION = 1;
+    private static final int SELECTIVE = 1;
+    private static final long UNPROVEN_NS = 10_000_000_000L;
+
+    private record Key(Endpoint with, int id) {}
+
+    private final Map<Integer, UtpStream> streams = new LinkedHashMap<>();
+    private final Map<Key, UtpStream> byId = new HashMap<>();
+    /** Until when those that others have begun may take to show their address. */
+    private final Map<UtpStream, Long> unproven = new LinkedHashMap<>();
+
+    private int accepted;
+
+    public UtpMachine() {}
+
+    @Override
+    public long deadlineNs() {
+        long next = Env.NEVER;
+        for (UtpStream stream : streams.values()) {
+            next = Math.min(next, stream.deadlineNs());
+        }
+        return unproven.isEmpty()
+                ? next
+                : Math.min(next, unproven.values().iterator().next());
+    }
+
+    @Override
+    public void handle(DatagramInput<UtpWish> input, Env<? super DatagramOutput<UtpNews>> env) {
+        switch (input) {
+            case DatagramInput.Command<UtpWish> in -> wish(in.command(), env);
+            case DatagramInput.Received<UtpWish> in -> received(in.from(), in.data(), env);
+            case DatagramInput.Tick<UtpWish> in -> {
+                for (UtpStream stream : List.copyOf(streams.values())) {
+                    stream.tick(env);
+                    forgetIfOver(stream);
+                }
+                for (Map.Entry<UtpStream, Long> one : List.copyOf(unproven.entrySet())) {
+                    if (one.getValue() <= env.nowNs()) {
+                        one.getKey().over = true;
+                        forgetIfOver(one.getKey());
+                    }
+                }
+            }
+            case DatagramInput.SocketOpened<UtpWish> in -> {}
+            case DatagramInput.SocketFailed<UtpWish> in -> {}
+        }
+    }
+
+    private void wish(UtpWish wish, Env<? super DatagramOutput<UtpNews>> env) {
+        switch (wish) {
+            case UtpWish.Dial dial -> {
+                int id = env.random().nextInt(1 << 16);
+                while (byId.containsKey(new Key(dial.to(), id))) {
+                    id = id + 1 & 0xffff;
+                }
+                UtpStream made = UtpStream.dialing(dial.stream(), dial.to(), id);
+                add(made);
+                made.begin(env);
+            }
+            case UtpWish.Write write -> {
+                UtpStream stream = streams.get(write.stream());
+                if (stream != null) {
+                    stream.write(write.data(), env);
+                }
+            }
+            case UtpWish.Reading reading -> {
+                UtpStream stream = streams.get(reading.stream());
+                if (stream != null) {
+                    stream.reading(reading.wanted(), env);
+                }
+            }
+            case UtpWish.Finish finish -> {
+                UtpStream stream = streams.get(finish.stream());
+                if (stream != null) {
+                    stream.finish(env);
+                    forgetIfOver(stream);
+                }
+            }
+            case UtpWish.Abort abort -> {
+                UtpStream stream = streams.get(abort.stream());
+                if (stream != null) {
+                    stream.reset(env);
+                    end(stream, "aborted", env);
+                }
+            }
+        }
+    }
+
+    private void add(UtpStream stream) {
+        streams.put(stream.number, stream);
+        byId.put(new Key(stream.with, stream.hears), stream);
+    }
+
+    private void end(UtpStream stream, String code, Env<? super DatagramOutput<UtpNews>> env) {
+        stream.over = true;
+        if (stream.proven) {
+            env.out(new DatagramOutput.Notify<>(new UtpNews.Closed(stream.number, code)));
+        }
+        forgetIfOver(stream);
+    }
+
+    private void forgetIfOver(UtpStream stream) {
+        if (stream.over) {
+            streams.remove(stream.number);
+            byId.remove(new Key(stream.with, stream.hears));
+            unproven.remove(stream);
+        }
+    }
+
+    private void received(Endpoint from, byte[] data, Env<? super DatagramOutput<UtpNews>> env) {
+        if (data.length < UtpStream.HEAD_BYTES || (data[0] & 15) != VERSION || data[0] >> 4 > UtpStream.SYN) {
+            return;
+        }
+        ByteBuffer head = ByteBuffer.wrap(data);
+        int kind = data[0] >> 4;
+        int id = head.getShort(2) & 0xffff;
+        if (kind == UtpStream.SYN) {
+            accept(from, id, head.getShort(16) & 0xffff, env);
+            return;
+        }
+        UtpStream stream = byId.get(new Key(from, id));
+        if (kind == UtpStream.RESET) {
+            UtpStream reset = stream == null ? sayingWith(from, id) : stream;
+            if (reset != null) {
+                end(reset, reset.isAllSaid() ? "finished" : "reset", env);
+            }
+            return;
+        }
+        if (stream == null) {
+            if (kind != UtpStream.STATE) {
+                env.out(new DatagramOutput.Send<>(0, from, UtpStream.unknown(id, head.getShort(16), env)));
+            }
+            return;
+        }
+        int at = UtpStream.HEAD_BYTES;
+        byte @Nullable [] bits = null;
+        for (int extension = data[1]; extension != 0; ) {
+            if (at + 2 > data.length || at + 2 + (data[at + 1] & 0xff) > data.length) {
+                return;
+            }
+            int length = data[at + 1] & 0xff;
+            bits = extension == SELECTIVE ? Arrays.copyOfRange(data, at + 2, at + 2 + length) : bits;
+            extension = data[at];
+            at += 2 + length;
+        }
+        stream.received(kind, head, bits, Arrays.copyOfRange(data, at, data.length), env);
+        if (stream.proven) {
+            unproven.remove(stream);
+        }
+        forgetIfOver(stream);
+    }
+
+    /** Some reset with the number that they hear, others with ours. */
+    private @Nullable UtpStream sayingWith(Endpoint from, int id) {
+        UtpStream before = byId.get(new Key(from, id - 1 & 0xffff));
+        return before == null ? byId.get(new Key(from, id + 1 & 0xffff)) : before;
+    }
+
+    private void accept(Endpoint from, int id, int theirSeq, Env<? super DatagramOutput<UtpNews>> env) {
+        UtpStream known = byId.get(new Key(from, id + 1 & 0xffff));
+        if (known == null) {
+            if (streams.size() >= STREAMS_MAX) {
+                return;
+            }
+            accepted--;
+            known = UtpStream.accepting(accepted, from, id, env.random().nextInt(1 << 16), theirSeq);
+            add(known);
+            unproven.put(known, env.nowNs() + UNPROVEN_NS);
+        }
+        known.acknowledge(env);
+    }
+}

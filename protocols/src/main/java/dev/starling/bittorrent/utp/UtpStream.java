@@ -1,0 +1,484 @@
+package dev.starling.bittorrent.utp;
+
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/** One stream: what is under way, what waits to leave, and what came too early. */
+final class UtpStream {
+    static final int HEAD_BYTES = 20;
+    static final int DATA = 0;
+    static final int FIN = 1;
+    static final int STATE = 2;
+    static final int RESET = 3;
+    static final int SYN = 4;
+
+    /** Goes through every line without being cut. */
+    private static final int PAYLOAD_BYTES = 1_380;
+
+    private static final int WINDOW_BYTES = 1 << 20;
+    /** Who goes on though there is no room loses what he sends. */
+    private static final int KEPT_BYTES_MAX = 2 * WINDOW_BYTES;
+
+    private static final int EARLY_BITS_BYTES_MAX = 64;
+    private static final int EARLY_MAX = 1_024;
+    private static final long MS = 1_000_000L;
+    private static final long ACK_LATER_NS = 10 * MS;
+    private static final long FIRST_PATIENCE_NS = 1_000 * MS;
+    private static final long PATIENCE_MIN_NS = 500 * MS;
+    private static final int REPEATS_MAX = 6;
+    private static final int SYNS_MAX = 3;
+    private static final int PASSED = 3;
+    /** After so long, some routers forget who has talked with whom. */
+    private static final long ALIVE_NS = 29_000 * MS;
+    /** When there was no room at the other side, its word that there is some may have been lost. */
+    private static final long PROBE_NS = 10_000 * MS;
+
+    private static final class Packet {
+        final int kind;
+        final int seq;
+        final byte[] payload;
+        long sentNs;
+        int sends;
+        int passed;
+        /** It is not under way any more, and leaves again when there is room. */
+        boolean lost;
+
+        Packet(int kind, int seq, byte[] payload) {
+            this.kind = kind;
+            this.seq = seq;
+            this.payload = payload;
+        }
+    }
+
+    final int number;
+    final Endpoint with;
+    final int hears;
+    private final int says;
+    private final Ledbat ledbat = new Ledbat(PAYLOAD_BYTES);
+
+    private boolean connecting;
+    /** Whether the other side has shown that it is at its address. */
+    boolean proven;
+
+    boolean over;
+
+    // Sending.
+    private int nextSeq;
+    private final ArrayDeque<Packet> underWay = new ArrayDeque<>();
+    private int underWayBytes;
+    private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
+    private boolean finishing;
+    private boolean finSent;
+    private int room = PAYLOAD_BYTES;
+    private double rttNs;
+    private double varianceNs;
+    private int repeats;
+    private int silences;
+    private long saidNs;
+    private long againNs = Env.NEVER;
+    private long slowedNs = Long.MIN_VALUE;
+
+    // Receiving.
+    private int ack;
+    private final byte[][] early = new byte[EARLY_MAX][];
+    private int earlyCount;
+    private int earlyBytes;
+    private int finSeq = -1;
+    private boolean ended;
+    private boolean reading = true;
+    private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+    private int unacked;
+    private long ackNs = Env.NEVER;
+    private int theirDelayUs;
+
+    private UtpStream(int number, Endpoint with, int hears, int says) {
+        this.number = number;
+        this.with = with;
+        this.hears = hears;
+        this.says = says;
+    }
+
+    static UtpStream dialing(int number, Endpoint to, int id) {
+        UtpStream made = new UtpStream(number, to, id, id + 1 & 0xffff);
+        made.connecting = true;
+        made.proven = true;
+        made.nextSeq = 1;
+        return made;
+    }
+
+    static UtpStream accepting(int number, Endpoint from, int id, int seq, int theirSeq) {
+        UtpStream made = new UtpStream(number, from, id + 1 & 0xffff, id);
+        made.nextSeq = seq;
+        made.ack = theirSeq;
+        return made;
+    }
+
+    long deadlineNs() {
+        return Math.min(aliveNs(), Math.min(againNs, ackNs));
+    }
+
+    private long aliveNs() {
+        return connecting || !proven ? Env.NEVER : saidNs + ALIVE_NS;
+    }
+
+    // ---- sending
+
+    void begin(Env<? super DatagramOutput<UtpNews>> env) {
+        push(new Packet(SYN, nextSeq, new byte[0]), env);
+        nextSeq = nextSeq + 1 & 0xffff;
+    }
+
+    void write(byte[] data, Env<? super DatagramOutput<UtpNews>> env) {
+        waiting.add(ByteBuffer.wrap(data));
+        further(env);
+    }
+
+    void finish(Env<? super DatagramOutput<UtpNews>> env) {
+        finishing = true;
+        further(env);
+    }
+
+    /** Sends as much as may be under way. */
+    private void further(Env<? super DatagramOutput<UtpNews>> env) {
+        for (Packet packet : underWay) {
+            if (packet.lost) {
+                if (!hasRoom(packet.payload.length)) {
+                    return;
+                }
+                packet.lost = false;
+                underWayBytes += packet.payload.length;
+                transmit(packet, env);
+            }
+        }
+        while (!connecting && proven && !waiting.isEmpty()) {
+            if (!hasRoom(PAYLOAD_BYTES)) {
+                if (underWay.isEmpty() && againNs == Env.NEVER) {
+                    againNs = env.nowNs() + PROBE_NS;
+                }
+                return;
+            }
+            byte[] payload = new byte[Math.min(PAYLOAD_BYTES, left())];
+            for (int at = 0; at < payload.length; ) {
+                ByteBuffer next = waiting.getFirst();
+                int count = Math.min(payload.length - at, next.remaining());
+                next.get(payload, at, count);
+                at += count;
+                if (!next.hasRemaining()) {
+                    waiting.removeFirst();
+                }
+            }
+            push(new Packet(DATA, nextSeq, payload), env);
+            nextSeq = nextSeq + 1 & 0xffff;
+        }
+        if (finishing && !finSent && !connecting && proven && waiting.isEmpty()) {
+            finSent = true;
+            push(new Packet(FIN, nextSeq, new byte[0]), env);
+            nextSeq = nextSeq + 1 & 0xffff;
+        }
+    }
+
+    /** One packet may always be under way, unless the other side has no room at all. */
+    private boolean hasRoom(int bytes) {
+        return underWayBytes == 0 ? room > 0 || bytes == 0 : underWayBytes + bytes <= Math.min(ledbat.window(), room);
+    }
+
+    private int left() {
+        int left = 0;
+        for (ByteBuffer one : waiting) {
+            left += one.remaining();
+            if (left >= PAYLOAD_BYTES) {
+                break;
+            }
+        }
+        return left;
+    }
+
+    private void push(Packet packet, Env<? super DatagramOutput<UtpNews>> env) {
+        // Until now, it was waited for room.
+        againNs = underWay.isEmpty() ? Env.NEVER : againNs;
+        underWay.add(packet);
+        underWayBytes += packet.payload.length;
+        transmit(packet, env);
+    }
+
+    private void transmit(Packet packet, Env<? super DatagramOutput<UtpNews>> env) {
+        packet.sentNs = env.nowNs();
+        packet.sends++;
+        packet.passed = 0;
+        send(packet.kind, packet.seq, packet.payload, env);
+        if (againNs == Env.NEVER) {
+            againNs = env.nowNs() + patienceNs();
+        }
+    }
+
+    private long patienceNs() {
+        long usual = rttNs == 0 ? FIRST_PATIENCE_NS : Math.max(PATIENCE_MIN_NS, (long) (rttNs + 4 * varianceNs));
+        return usual << repeats;
+    }
+
+    private void send(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpNews>> env) {
+        byte[] bits = kind == STATE && earlyCount > 0 ? earlyBits() : new byte[0];
+        int extension = bits.length == 0 ? 0 : 2 + bits.length;
+        ByteBuffer data = ByteBuffer.allocate(HEAD_BYTES + extension + payload.length)
+                .put((byte) (kind << 4 | 1))
+                .put((byte) (extension == 0 ? 0 : 1))
+                .putShort((short) (kind == SYN ? hears : says))
+                .putInt(nowUs(env))
+                .putInt(theirDelayUs)
+                .putInt(Math.max(0, WINDOW_BYTES - held.size()))
+                .putShort((short) seq)
+                .putShort((short) ack);
+        if (extension > 0) {
+            data.put((byte) 0).put((byte) bits.length).put(bits);
+        }
+        env.out(new DatagramOutput.Send<>(0, with, data.put(payload).array()));
+        unacked = 0;
+        ackNs = Env.NEVER;
+        saidNs = env.nowNs();
+    }
+
+    private static int nowUs(Env<?> env) {
+        return (int) (env.nowNs() / 1_000);
+    }
+
+    /** Which packets have come before the next one: the lowest bit of the first byte is the one after it. */
+    private byte[] earlyBits() {
+        byte[] bits = new byte[EARLY_BITS_BYTES_MAX];
+        int last = 0;
+        for (int i = 0, left = earlyCount; i < 8 * bits.length && left > 0; i++) {
+            if (early[(ack + 2 + i) % EARLY_MAX] != null) {
+                bits[i / 8] |= (byte) (1 << i % 8);
+                last = i;
+                left--;
+            }
+        }
+        // Four bytes, or a multiple.
+        return Arrays.copyOf(bits, 4 * (last / 32 + 1));
+    }
+
+    void acknowledge(Env<? super DatagramOutput<UtpNews>> env) {
+        send(STATE, nextSeq, new byte[0], env);
+    }
+
+    void reset(Env<? super DatagramOutput<UtpNews>> env) {
+        send(RESET, nextSeq, new byte[0], env);
+    }
+
+    /** What somebody gets who goes on with a stream that is not here. */
+    static byte[] unknown(int id, short theirSeq, Env<?> env) {
+        return ByteBuffer.allocate(HEAD_BYTES)
+                .put((byte) (RESET << 4 | 1))
+                .put((byte) 0)
+                .putShort((short) id)
+                .putInt(nowUs(env))
+                .putInt(0)
+                .putInt(0)
+                .putShort((short) env.random().nextInt())
+                .putShort(theirSeq)
+                .array();
+    }
+
+    /** Whether nothing is missing but the word that our end has come. */
+    boolean isAllSaid() {
+        return ended && finSent && underWay.stream().allMatch(packet -> packet.kind == FIN);
+    }
+
+    // ---- receiving
+
+    /** Takes a packet; {@code payload} is what stands behind its head. */
+    void received(
+            int kind,
+            ByteBuffer head,
+            byte @Nullable [] bits,
+            byte[] payload,
+            Env<? super DatagramOutput<UtpNews>> env) {
+        int sentUs = head.getInt(4);
+        int delayUs = head.getInt(8);
+        int window = head.getInt(12);
+        room = window < 0 ? Integer.MAX_VALUE : window;
+        int seq = head.getShort(16) & 0xffff;
+        int acked = head.getShort(18) & 0xffff;
+        theirDelayUs = nowUs(env) - sentUs;
+        if (connecting) {
+            if (kind != STATE || acked != (nextSeq - 1 & 0xffff)) {
+                return;
+            }
+            connecting = false;
+            ack = seq - 1 & 0xffff;
+            tell(new UtpNews.Opened(number, with), env);
+        }
+        if (!proven && acked == (nextSeq - 1 & 0xffff) && kind != SYN) {
+            proven = true;
+            tell(new UtpNews.Opened(number, with), env);
+        }
+        if (!proven) {
+            return;
+        }
+        silences = 0;
+        acked(acked, bits, delayUs, env);
+        if (kind == DATA || kind == FIN) {
+            take(kind, seq, payload, env);
+        }
+        further(env);
+        closeIfDone(env);
+    }
+
+    private static void tell(UtpNews news, Env<? super DatagramOutput<UtpNews>> env) {
+        env.out(new DatagramOutput.Notify<>(news));
+    }
+
+    private void acked(int upTo, byte @Nullable [] bits, int delayUs, Env<? super DatagramOutput<UtpNews>> env) {
+        int before = underWayBytes;
+        int arrived = 0;
+        boolean some = false;
+        int last = 0;
+        for (Iterator<Packet> all = underWay.iterator(); all.hasNext(); ) {
+            Packet packet = all.next();
+            int behind = packet.seq - upTo - 2 & 0xffff;
+            boolean here = (upTo - packet.seq & 0xffff) < 0x8000
+                    || (bits != null && behind < 8 * bits.length && (bits[behind / 8] >> behind % 8 & 1) != 0);
+            if (here) {
+                all.remove();
+                arrived += packet.payload.length;
+                underWayBytes -= packet.lost ? 0 : packet.payload.length;
+                some = true;
+                last = packet.seq;
+                if (packet.sends == 1) {
+                    measured((double) (env.nowNs() - packet.sentNs));
+                }
+            }
+        }
+        if (!some) {
+            return;
+        }
+        repeats = 0;
+        againNs = underWay.isEmpty() ? Env.NEVER : env.nowNs() + patienceNs();
+        if (arrived > 0) {
+            ledbat.acked(arrived, delayUs, before, env.nowNs());
+            tell(new UtpNews.Sent(number, arrived), env);
+        }
+        repeat(last, env);
+    }
+
+    /** What three later ones have passed is lost. */
+    private void repeat(int last, Env<? super DatagramOutput<UtpNews>> env) {
+        for (Packet packet : underWay) {
+            if (packet.lost || (last - packet.seq & 0xffff) >= 0x8000 || ++packet.passed < PASSED) {
+                continue;
+            }
+            if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {
+                slowedNs = env.nowNs();
+                ledbat.lost();
+            }
+            transmit(packet, env);
+        }
+    }
+
+    private void measured(double tookNs) {
+        if (rttNs == 0) {
+            rttNs = tookNs;
+            varianceNs = tookNs / 2;
+        } else {
+            varianceNs += (Math.abs(rttNs - tookNs) - varianceNs) / 4;
+            rttNs += (tookNs - rttNs) / 8;
+        }
+    }
+
+    private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpNews>> env) {
+        int ahead = seq - ack - 1 & 0xffff;
+        if (ahead >= EARLY_MAX - 2 || ended || held.size() + earlyBytes + payload.length > KEPT_BYTES_MAX) {
+            // It came twice, or from nowhere, or there is no room: the other side may not know what we have.
+            acknowledge(env);
+            return;
+        }
+        if (kind == FIN) {
+            finSeq = seq;
+        }
+        if (early[seq % EARLY_MAX] == null) {
+            early[seq % EARLY_MAX] = payload;
+            earlyCount++;
+            earlyBytes += payload.length;
+        }
+        while (early[(ack + 1 & 0xffff) % EARLY_MAX] != null) {
+            ack = ack + 1 & 0xffff;
+            held.writeBytes(early[ack % EARLY_MAX]);
+            earlyBytes -= early[ack % EARLY_MAX].length;
+            early[ack % EARLY_MAX] = null;
+            earlyCount--;
+            ended |= ack == finSeq;
+        }
+        deliver(env);
+        unacked++;
+        if (ahead > 0 || unacked >= 2 || ended) {
+            acknowledge(env);
+        } else {
+            ackNs = Math.min(ackNs, env.nowNs() + ACK_LATER_NS);
+        }
+    }
+
+    private void deliver(Env<? super DatagramOutput<UtpNews>> env) {
+        if (reading && held.size() > 0) {
+            tell(new UtpNews.Received(number, held.toByteArray()), env);
+            held.reset();
+        }
+        if (reading && ended) {
+            reading = false;
+            tell(new UtpNews.Ended(number), env);
+        }
+    }
+
+    void reading(boolean wanted, Env<? super DatagramOutput<UtpNews>> env) {
+        if (!ended || held.size() > 0) {
+            reading = wanted;
+            if (wanted) {
+                deliver(env);
+                // There is room again.
+                acknowledge(env);
+            }
+        }
+    }
+
+    // ---- time
+
+    void tick(Env<? super DatagramOutput<UtpNews>> env) {
+        if (env.nowNs() >= Math.min(ackNs, aliveNs())) {
+            acknowledge(env);
+        }
+        if (env.nowNs() < againNs) {
+            return;
+        }
+        againNs = Env.NEVER;
+        repeats++;
+        silences++;
+        if (underWay.isEmpty()) {
+            repeats = 0;
+            silences = 0;
+            room = Math.max(1, room);
+            further(env);
+        } else if (silences > (connecting ? SYNS_MAX : REPEATS_MAX)) {
+            over = true;
+            tell(new UtpNews.Closed(number, "timeout"), env);
+        } else {
+            // All of them are as good as lost: otherwise each would cost another silence.
+            ledbat.silent();
+            underWay.forEach(packet -> packet.lost = true);
+            underWayBytes = 0;
+            room = Math.max(1, room);
+            further(env);
+        }
+    }
+
+    private void closeIfDone(Env<? super DatagramOutput<UtpNews>> env) {
+        if (ended && finSent && underWay.isEmpty() && !over) {
+            over = true;
+            tell(new UtpNews.Closed(number, "finished"), env);
+        }
+    }
+}

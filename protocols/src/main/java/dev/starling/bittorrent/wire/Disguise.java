@@ -1,0 +1,310 @@
+package dev.starling.bittorrent.wire;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The beginning of a stream that hides what it is from providers who slow it down (message stream encryption). Many programs begin so, and some talk to nobody else. It
+ * proves nothing and keeps no secret.
+ *
+ * <pre>
+ *  A ► key 96 | up to 512 by chance
+ *  B ► key 96 | up to 512 by chance
+ *  A ► SHA1("req1" S) | SHA1("req2" info-hash) ^ SHA1("req3" S) | RC4: 8 zeros, offered u32, padding, the stream's first bytes
+ *  B ► RC4: 8 zeros, chosen u32, padding | the stream
+ * </pre>
+ */
+public final class Disguise {
+    private static final BigInteger PRIME = new BigInteger(
+            "FFFFFFFFFFFFFFFFC90FDAA22168C234C4C6628B80DC1CD129024E088A67CC74020BBEA63B139B22514A08798E3404DDEF9519B3CD3A431B"
+                    + "302B0A6DF25F14374FE1356D6D51C245E485B576625E7EC6F44C42E9A63A36210000000000090563",
+            16);
+
+    private static final int KEY_BYTES = 96;
+    private static final int SECRET_BITS = 160;
+    private static final int CHANCE_MAX = 512;
+    private static final int HASH_BYTES = 20;
+    private static final int ZEROS = 8;
+    private static final int HEAD_BYTES = ZEROS + 6;
+    private static final int PLAIN = 1;
+    private static final int CIPHER = 2;
+
+    private enum Step {
+        KEY,
+        MARK,
+        HEAD,
+        PADDING,
+        DONE
+    }
+
+    private final boolean dialing;
+    private final BigInteger secret;
+    private final RandomGenerator random;
+    private final Supplier<Collection<Bytes>> known;
+    private final byte[] first;
+    private Bytes infoHash;
+    private Step step = Step.KEY;
+    private byte[] in = {};
+    /** How many of these have been deciphered. */
+    private int open;
+
+    private byte[] shared = {};
+    private int searched;
+    private int padding;
+    private boolean ciphered = true;
+    private @Nullable Rc4 reading;
+    private @Nullable Rc4 writing;
+
+    private Disguise(
+            boolean dialing, Bytes infoHash, byte[] first, Supplier<Collection<Bytes>> known, RandomGenerator random) {
+        this.dialing = dialing;
+        this.infoHash = infoHash;
+        this.first = first;
+        this.known = known;
+        this.random = random;
+        secret = new BigInteger(1, chance(SECRET_BITS / 8));
+    }
+
+    /** Of a stream that we begin, with these first bytes. */
+    public static Disguise dialing(Bytes infoHash, byte[] first, RandomGenerator random) {
+        return new Disguise(true, infoHash, first, List::of, random);
+    }
+
+    /** Of one that somebody else has begun, about one of these torrents. */
+    public static Disguise accepting(Supplier<Collection<Bytes>> infoHashes, RandomGenerator random) {
+        return new Disguise(false, Bytes.EMPTY, new byte[0], infoHashes, random);
+    }
+
+    private byte[] chance(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    /** What either side begins with. */
+    public byte[] key() {
+        byte[] key = number(BigInteger.TWO.modPow(secret, PRIME));
+        byte[] more = chance(random.nextInt(CHANCE_MAX + 1));
+        byte[] all = Arrays.copyOf(key, KEY_BYTES + more.length);
+        System.arraycopy(more, 0, all, KEY_BYTES, more.length);
+        return all;
+    }
+
+    private static byte[] number(BigInteger number) {
+        byte[] bytes = number.toByteArray();
+        byte[] all = new byte[KEY_BYTES];
+        int count = Math.min(bytes.length, KEY_BYTES);
+        System.arraycopy(bytes, bytes.length - count, all, KEY_BYTES - count, count);
+        return all;
+    }
+
+    private static byte[] hash(String name, byte[]... parts) {
+        byte[][] all = new byte[parts.length + 1][];
+        all[0] = name.getBytes(StandardCharsets.US_ASCII);
+        System.arraycopy(parts, 0, all, 1, parts.length);
+        return Hashes.sha1(all);
+    }
+
+    /** Whether the stream itself has begun; {@link #rest} has what came of it. */
+    public boolean isDone() {
+        return step == Step.DONE;
+    }
+
+    /**
+     * Takes what came, until it is done.
+     *
+     * @return what to send now
+     * @throws IllegalArgumentException for another protocol, or a torrent that we do not have
+     */
+    public byte[] received(ByteBuffer data) {
+        int before = in.length;
+        in = Arrays.copyOf(in, before + data.remaining());
+        data.get(in, before, data.remaining());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (boolean further = true; further; ) {
+            further = switch (step) {
+                case KEY -> takeKey(out);
+                case MARK -> findMark();
+                case HEAD -> readHead(out);
+                case PADDING -> skipPadding();
+                case DONE -> false;
+            };
+        }
+        return out.toByteArray();
+    }
+
+    private void drop(int count) {
+        in = Arrays.copyOfRange(in, count, in.length);
+        open = Math.max(0, open - count);
+    }
+
+    /** Deciphers so many bytes at the beginning, once they are there. */
+    private boolean opens(int count) {
+        if (in.length < count) {
+            return false;
+        }
+        if (count > open) {
+            decrypt(in, open, count);
+            open = count;
+        }
+        return true;
+    }
+
+    private boolean takeKey(ByteArrayOutputStream out) {
+        if (in.length < KEY_BYTES) {
+            return false;
+        }
+        BigInteger theirs = new BigInteger(1, Arrays.copyOf(in, KEY_BYTES));
+        if (theirs.compareTo(BigInteger.ONE) <= 0 || theirs.compareTo(PRIME.subtract(BigInteger.ONE)) >= 0) {
+            throw new IllegalArgumentException("a key that hides nothing");
+        }
+        drop(KEY_BYTES);
+        shared = number(theirs.modPow(secret, PRIME));
+        step = Step.MARK;
+        if (dialing) {
+            cipher();
+            out.writeBytes(hash("req1", shared));
+            out.writeBytes(xor(hash("req2", infoHash.shared()), hash("req3", shared)));
+            ByteBuffer head = ByteBuffer.allocate(ZEROS + 8 + first.length);
+            head.putLong(0)
+                    .putInt(PLAIN | CIPHER)
+                    .putShort((short) 0)
+                    .putShort((short) first.length)
+                    .put(first);
+            out.writeBytes(encrypted(head.array()));
+        }
+        return true;
+    }
+
+    private void cipher() {
+        Rc4 forth = new Rc4(hash("keyA", shared, infoHash.shared()));
+        Rc4 back = new Rc4(hash("keyB", shared, infoHash.shared()));
+        writing = dialing ? forth : back;
+        reading = dialing ? back : forth;
+    }
+
+    private static byte[] xor(byte[] one, byte[] other) {
+        byte[] all = new byte[one.length];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = (byte) (one[i] ^ other[i]);
+        }
+        return all;
+    }
+
+    private byte[] encrypted(byte[] plain) {
+        if (writing != null) {
+            writing.apply(plain, 0, plain.length);
+        }
+        return plain;
+    }
+
+    /** What follows bytes by chance is known by how it begins. */
+    private boolean findMark() {
+        byte[] mark = dialing ? new byte[ZEROS] : hash("req1", shared);
+        if (dialing) {
+            // Their eight zeros, as their cipher begins; ours is at the same place when it has been found.
+            new Rc4(hash("keyB", shared, infoHash.shared())).apply(mark, 0, ZEROS);
+        }
+        for (; searched + mark.length <= in.length; searched++) {
+            if (Arrays.equals(in, searched, searched + mark.length, mark, 0, mark.length)) {
+                drop(searched + (dialing ? 0 : mark.length));
+                step = Step.HEAD;
+                return true;
+            }
+            if (searched > CHANCE_MAX) {
+                throw new IllegalArgumentException("no disguised stream of BitTorrent");
+            }
+        }
+        return false;
+    }
+
+    private boolean readHead(ByteArrayOutputStream out) {
+        if (!dialing && reading == null) {
+            if (in.length < HASH_BYTES) {
+                return false;
+            }
+            Bytes masked = Bytes.wrap(xor(Arrays.copyOf(in, HASH_BYTES), hash("req3", shared)));
+            infoHash = known.get().stream()
+                    .filter(one -> Bytes.wrap(hash("req2", one.shared())).equals(masked))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("a torrent that is not here"));
+            drop(HASH_BYTES);
+            cipher();
+        }
+        if (!opens(HEAD_BYTES)) {
+            return false;
+        }
+        ByteBuffer said = ByteBuffer.wrap(in);
+        long zeros = said.getLong();
+        int offered = said.getInt();
+        padding = said.getShort() & 0xffff;
+        if (zeros != 0 || padding > CHANCE_MAX || (offered & (PLAIN | CIPHER)) == 0) {
+            throw new IllegalArgumentException("no disguised stream of BitTorrent");
+        }
+        drop(HEAD_BYTES);
+        // A stream in the clear costs less, and whoever offers it does not mind.
+        ciphered = (offered & PLAIN) == 0;
+        if (!dialing) {
+            out.writeBytes(encrypted(ByteBuffer.allocate(HEAD_BYTES)
+                    .putLong(0)
+                    .putInt(ciphered ? CIPHER : PLAIN)
+                    .array()));
+        }
+        step = Step.PADDING;
+        return true;
+    }
+
+    /** The first bytes of who has connected are enciphered in any case, what follows only where that was chosen. */
+    private boolean skipPadding() {
+        int behind = padding;
+        if (!dialing) {
+            if (!opens(padding + 2)) {
+                return false;
+            }
+            behind += 2 + (ByteBuffer.wrap(in, padding, 2).getShort() & 0xffff);
+        }
+        if (!opens(behind)) {
+            return false;
+        }
+        if (ciphered) {
+            opens(in.length);
+        }
+        drop(dialing ? padding : padding + 2);
+        step = Step.DONE;
+        return true;
+    }
+
+    /** What has come of the stream. */
+    public byte[] rest() {
+        byte[] rest = in;
+        in = new byte[0];
+        return rest;
+    }
+
+    /** Whether what follows is enciphered. */
+    public boolean isCiphered() {
+        return ciphered;
+    }
+
+    /** Makes readable what came afterwards. */
+    public void decrypt(byte[] data, int from, int to) {
+        if (reading != null) {
+            reading.apply(data, from, to);
+        }
+    }
+
+    /** Disguises what is sent afterwards. */
+    public void encrypt(byte[] data) {
+        encrypted(data);
+    }
+}

@@ -1,0 +1,164 @@
+package dev.starling.path;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.nat.Allocation;
+import dev.starling.nat.Filtering;
+import dev.starling.nat.Mapping;
+import dev.starling.nat.NatBehavior;
+import dev.starling.nat.traversal.Facing;
+import java.util.Optional;
+
+/**
+ * What the two sides say over the relay.
+ *
+ * <pre>
+ *   {1 kind (1 facts, 2 go on, 3 none, 4 paid), 2 tag fixed64, 3 address bytes, 4 port, 5 mapping, 6 allocation, 7 low, 8 high,
+ *    9 step + 16, 10 last port, 11 socket, 12 doubtful, 13 sender's socket, 14 padding}
+ * </pre>
+ *
+ * <p>What is said pays for what may come: see {@link Allowance}.
+ */
+sealed interface PathMessage {
+    /** The longest, in bytes. */
+    int BYTES_MAX = 2_304;
+
+    /** With the facts: enough until what is paid for them comes, by way of a relay that takes 100 ms. */
+    int PREPAID_BYTES = 2_000;
+
+    /**
+     * Where the sender is seen, and what its NATs do.
+     *
+     * @param tag by which it knows our datagrams
+     * @param doubtful whether its NAT may map by address after all
+     */
+    record Facts(long tag, Endpoint seen, Facing facing, boolean doubtful) implements PathMessage {}
+
+    /**
+     * The sender listens now at its end of a way: several may have been found.
+     *
+     * @param socket of the receiver
+     * @param theirs of the sender
+     */
+    record GoOn(int socket, int theirs) implements PathMessage {}
+
+    /** The sender has no UDP. */
+    record None() implements PathMessage {}
+
+    /** So many bytes for what the receiver sends to where the sender is. */
+    record Paid(int bytes) implements PathMessage {}
+
+    /** Steps of sequential ports are −16 … 16. */
+    int STEP_MAX = 16;
+
+    /** How it stands on the wire, without its length. */
+    default Bytes encoded() {
+        return switch (this) {
+            case Facts facts -> encoded(facts);
+            case GoOn(int socket, int theirs) ->
+                new ProtoWriter()
+                        .number(1, 2)
+                        .number(11, socket)
+                        .number(13, theirs)
+                        .toBytes();
+            case None() -> new ProtoWriter().number(1, 3).toBytes();
+            case Paid(int bytes) ->
+                new ProtoWriter().number(1, 4).bytes(14, new byte[bytes]).toBytes();
+        };
+    }
+
+    private static Bytes encoded(Facts facts) {
+        Facing facing = facts.facing();
+        ProtoWriter out = new ProtoWriter()
+                .number(1, 1)
+                .fixed64(2, facts.tag())
+                .bytes(3, facts.seen().ip().toArray())
+                .number(4, facts.seen().port())
+                .number(5, facing.nat().mapping().ordinal());
+        switch (facing.allocation().orElse(null)) {
+            case null -> {}
+            case Allocation.Preserved() -> out.number(6, 1);
+            case Allocation.Sequential(int step) -> out.number(6, 2).number(9, step + STEP_MAX);
+            case Allocation.Block(int low, int high) ->
+                out.number(6, 3).number(7, low).number(8, high);
+            case Allocation.Random() -> out.number(6, 4);
+        }
+        return out.number(10, facing.lastPort())
+                .bool(12, facts.doubtful())
+                .bytes(14, new byte[PREPAID_BYTES])
+                .toBytes();
+    }
+
+    /** @throws IllegalArgumentException when it is none, or a number makes no sense */
+    static PathMessage of(Bytes encoded) {
+        long[] numbers = new long[14];
+        long tag = 0;
+        Bytes address = Bytes.EMPTY;
+        int padding = 0;
+        ProtoReader in = ProtoReader.of(encoded);
+        while (in.next()) {
+            int field = in.field();
+            if (field == 2) {
+                tag = in.fixed64();
+            } else if (field == 3) {
+                address = in.bytes(16);
+            } else if (field == 14) {
+                padding = in.bytes(BYTES_MAX).length();
+            } else if (field < numbers.length) {
+                numbers[field] = in.number();
+            } else {
+                in.skip();
+            }
+        }
+        return switch ((int) numbers[1]) {
+            case 1 ->
+                new Facts(
+                        tag,
+                        new Endpoint(IpAddress.of(address.shared()), port(numbers[4])),
+                        facing(numbers),
+                        numbers[12] != 0);
+            case 2 -> new GoOn((int) Math.min(numbers[11], 0xffff), (int) Math.min(numbers[13], 0xffff));
+            case 3 -> new None();
+            case 4 -> new Paid(padding);
+            default -> throw new IllegalArgumentException("no message of a path is of kind " + numbers[1]);
+        };
+    }
+
+    private static int port(long number) {
+        if (number < 1 || number > 65_535) {
+            throw new IllegalArgumentException("a port lies in 1…65535, not " + number);
+        }
+        return (int) number;
+    }
+
+    private static Facing facing(long[] numbers) {
+        Mapping mapping = Mapping.values()[(int) Math.min(numbers[5], Mapping.values().length - 1)];
+        Optional<Allocation> allocation = switch ((int) numbers[6]) {
+            case 1 -> Optional.of(new Allocation.Preserved());
+            case 2 -> Optional.of(new Allocation.Sequential(step(numbers[9])));
+            case 3 -> Optional.of(block(port(numbers[7]), port(numbers[8])));
+            case 4 -> Optional.of(new Allocation.Random());
+            default -> Optional.empty();
+        };
+        int last = numbers[10] == 0 ? 0 : port(numbers[10]);
+        return new Facing(new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT), allocation, last);
+    }
+
+    private static int step(long number) {
+        int step = (int) Math.min(number, 2 * STEP_MAX + 1) - STEP_MAX;
+        if (step == 0 || step > STEP_MAX) {
+            throw new IllegalArgumentException("ports come one after another, not in steps of " + step);
+        }
+        return step;
+    }
+
+    private static Allocation block(int low, int high) {
+        if (high < low) {
+            throw new IllegalArgumentException("no port lies between " + low + " and " + high);
+        }
+        return new Allocation.Block(low, high);
+    }
+}

@@ -1,0 +1,580 @@
+package dev.starling.rooms;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.document.Document;
+import dev.starling.document.SyncMessages;
+import dev.starling.document.wire.ByteReader;
+import dev.starling.document.wire.ByteWriter;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.encoding.PeerId;
+import dev.starling.rooms.Voice.Member;
+import dev.starling.rooms.Voice.Own;
+import dev.starling.rooms.Voice.Visitor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One room at one peer: what a server of {@code y-websocket} is to browsers, and the presence of everybody, here and at other peers. The
+ * document is shared with these by whoever runs the machine; it is read and written within {@link #handle} alone.
+ *
+ * <p>What is new leaves with the next {@link RoomInput.Tick}, which is due at once: a world that has more inputs waiting hands those in
+ * first, so that a busy room sends fewer and longer messages.
+ */
+public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
+    static final int SYNC = 0;
+    static final int AWARENESS = 1;
+    static final int QUERY = 3;
+    /** Beside {@code y-websocket}'s: a few bytes that are worth nothing soon, such as where a mouse is. */
+    static final int GLIMPSE = 64;
+    /** Where else the room can be entered. */
+    static final int DOORS = 65;
+
+    private static final int TRY_LATER = 1013;
+    private static final int TOO_LONG = 4413;
+    private static final int WORD_BYTES_MAX = 32 << 10;
+    /** In larger rooms a newcomer learns of the others by their regular words. */
+    private static final int ANSWERING_MEMBERS_MAX = 50;
+
+    private static final int MEMBERS_MAX = 2_000;
+    private static final int DOORS_SEEN_MAX = 1_000;
+    private static final long RENEWAL_NS = 15_000_000_000L;
+    private static final long MEASURE_NS = 1_000_000_000L;
+
+    private record Edit(byte[] update, @Nullable Object origin) {}
+
+    private final Document document;
+    private final RoomConfig config;
+    private final Presences presences;
+    private final Map<Long, Visitor> visitors = new LinkedHashMap<>();
+    private final SortedMap<PeerId, Member> members = new TreeMap<>();
+    private final SortedMap<PeerId, Taker> neighbours = new TreeMap<>();
+    private final List<Edit> edits = new ArrayList<>();
+    private List<String> doors = List.of();
+    private final SequencedSet<String> doorsSeen = new LinkedHashSet<>();
+    private boolean doorsChanged;
+    private boolean greeting = true;
+    private long wordNs;
+    private long renewalNs = Env.NEVER;
+    private final Set<Long> untold = new LinkedHashSet<>();
+    private int publishing;
+    private boolean resting;
+    private long documentBytes;
+    private long measuredNs = Env.NEVER;
+
+    /** A room that nobody has entered yet; changes of the document that others make reach its visitors from now on. */
+    public RoomMachine(Document document, RoomConfig config) {
+        this.document = document;
+        this.config = config;
+        presences = new Presences(config.clientsMax());
+        document.onUpdate((update, origin) -> {
+            if (!visitors.isEmpty()) {
+                edits.add(new Edit(update, origin));
+            }
+            documentBytes += update.length;
+        });
+    }
+
+    /** What everybody in the room shows, as JSON, by client. */
+    public SortedMap<Long, String> shown() {
+        SortedMap<Long, String> shown = new TreeMap<>();
+        for (ClientState state : presences.states(presences.present())) {
+            shown.put(state.client(), Objects.requireNonNull(state.json()));
+        }
+        return shown;
+    }
+
+    /** Browsers that are connected here. */
+    public int visitors() {
+        return visitors.size();
+    }
+
+    /**
+     * Whether a page comes from another peer of the room, or from one that was here: it stays when its peer goes, and comes to us.
+     */
+    public boolean wasDoor(String origin) {
+        return doorsSeen.stream().anyMatch(door -> Door.isFrom(door, origin));
+    }
+
+    /** Where browsers can enter the room: here first, then at others. */
+    public List<String> doors() {
+        Set<String> all = new LinkedHashSet<>(doors);
+        members.values().forEach(member -> all.addAll(member.doors));
+        return List.copyOf(all);
+    }
+
+    @Override
+    public void handle(RoomInput input, Env<? super RoomOutput> env) {
+        switch (input) {
+            case RoomInput.Entered(long visitor) -> entered(new Visitor(visitor), env);
+            case RoomInput.Said(long visitor, Bytes message) -> {
+                Visitor from = visitors.get(visitor);
+                if (from != null) {
+                    said(from, message, env);
+                }
+            }
+            case RoomInput.Left(long visitor) -> left(visitor, env);
+            case RoomInput.Shown shown -> show(shown.state().orElse(null), env);
+            case RoomInput.Doors(List<String> own) -> {
+                doors = own.stream().filter(Door::isOne).toList();
+                doorsChanged = true;
+                wordNs = env.nowNs();
+            }
+            case RoomInput.Heard(PeerId from, Bytes word) -> heard(from, word, env);
+            case RoomInput.Near(PeerId neighbour, boolean takes) -> {
+                neighbours.remove(neighbour);
+                if (takes) {
+                    Taker taker = new Taker();
+                    taker.owe(presences.ours());
+                    neighbours.put(neighbour, taker);
+                    tellGlimpses(neighbour, taker, env);
+                }
+            }
+            case RoomInput.Took(PeerId neighbour) -> {
+                Taker taker = neighbours.get(neighbour);
+                if (taker != null) {
+                    taker.took();
+                    tellGlimpses(neighbour, taker, env);
+                }
+            }
+            case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> glimpsed(from, glimpses, env);
+            case RoomInput.Rested rested -> resting = false;
+            case RoomInput.Published published -> {
+                publishing--;
+                tellPeers(List.of(), env);
+            }
+            case RoomInput.Tick tick -> tick(env);
+            case RoomInput.Closed closed -> {
+                List.copyOf(visitors.keySet())
+                        .forEach(
+                                visitor -> env.out(new RoomOutput.Dismiss(visitor, 1001, "this peer leaves the room")));
+                visitors.clear();
+                env.out(new RoomOutput.Publish(new PeerWord(0, List.of(), List.of(), Map.of()).encoded()));
+            }
+        }
+    }
+
+    @Override
+    public long deadlineNs() {
+        boolean due = !edits.isEmpty() || presences.hasNews() || (presences.hasGlimpses() && !resting) || doorsChanged;
+        return due ? Long.MIN_VALUE : Math.min(wordNs, renewalNs);
+    }
+
+    // ---- browsers
+
+    private void entered(Visitor visitor, Env<? super RoomOutput> env) {
+        if (visitors.size() >= config.visitorsMax()) {
+            refuse(RoomRefusal.FULL, env);
+            env.out(new RoomOutput.Dismiss(visitor.number, TRY_LATER, "the room is full"));
+            return;
+        }
+        settle(env);
+        visitors.put(visitor.number, visitor);
+        send(visitor, message(SYNC, SyncMessages.hello(document)), env);
+        List<Long> present = presences.present();
+        if (!present.isEmpty()) {
+            send(visitor, awareness(presences.states(present)), env);
+        }
+    }
+
+    private void left(long visitor, Env<? super RoomOutput> env) {
+        Visitor gone = visitors.remove(visitor);
+        if (gone != null) {
+            presences.gone(gone, env.nowNs());
+        }
+    }
+
+    private void dismiss(Visitor visitor, int code, String why, Env<? super RoomOutput> env) {
+        left(visitor.number, env);
+        env.out(new RoomOutput.Dismiss(visitor.number, code, why));
+    }
+
+    private void said(Visitor from, Bytes message, Env<? super RoomOutput> env) {
+        ByteReader in = new ByteReader(message.shared());
+        try {
+            int type = (int) in.varUint();
+            switch (type) {
+                case SYNC -> sync(from, message.slice(message.length() - in.left(), message.length()), env);
+                case AWARENESS -> shows(from, new ByteReader(in.block()), env);
+                case QUERY -> send(from, awareness(presences.states(presences.present())), env);
+                case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
+                // Auth, with which only servers have something to say, and what nobody knows.
+                default -> refuse(RoomRefusal.MALFORMED, env);
+            }
+        } catch (MalformedUpdate wrong) {
+            // The connection stays, as with y-websocket's own server: what came before the mistake counts.
+            refuse(RoomRefusal.MALFORMED, env);
+        }
+    }
+
+    private void sync(Visitor from, Bytes message, Env<? super RoomOutput> env) {
+        boolean writes = !message.isEmpty() && message.at(0) != 0;
+        if (writes && !hasRoom(message.length(), env.nowNs())) {
+            refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
+            dismiss(from, TOO_LONG, "the document has its full length of " + config.documentBytesMax() + " bytes", env);
+            return;
+        }
+        SyncMessages.received(message.toArray(), document, from)
+                .ifPresent(answer -> send(from, message(SYNC, answer), env));
+    }
+
+    /** Updates are added up; only when that is too much the document is measured, and not for everybody who asks for it. */
+    private boolean hasRoom(int more, long nowNs) {
+        boolean unsure = measuredNs == Env.NEVER || documentBytes + more > config.documentBytesMax();
+        if (unsure && (measuredNs == Env.NEVER || nowNs - measuredNs >= MEASURE_NS)) {
+            measuredNs = nowNs;
+            documentBytes = document.state().length;
+        }
+        return documentBytes + more <= config.documentBytesMax();
+    }
+
+    /** A browser tells of itself, and repeats what it has heard of others. */
+    private void shows(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
+        for (ClientState state : ClientState.read(in)) {
+            boolean first = !from.clients.contains(state.client());
+            if (state.json() != null && state.json().length() > config.stateBytesMax()) {
+                refuse(RoomRefusal.STATE_TOO_LONG, env);
+            } else if (first && state.json() != null && from.clients.size() >= config.clientsOfOneMax()) {
+                if (presences.clock(state.client()) < state.clock()) {
+                    refuse(RoomRefusal.TOO_MANY, env);
+                }
+            } else {
+                Presences.Taken taken = presences.take(state, from, env.nowNs());
+                if (presences.voice(state.client()) == from) {
+                    from.clients.add(state.client());
+                }
+                answer(taken, state.client(), env, gone -> send(from, awareness(List.of(gone)), env));
+            }
+        }
+    }
+
+    private interface Contradiction {
+        void say(ClientState gone);
+    }
+
+    /** Who is said to have left, and has not, says so himself with a newer word: thus he has to hear of it. */
+    private void answer(Presences.Taken taken, long client, Env<? super RoomOutput> env, Contradiction contradiction) {
+        switch (taken) {
+            case NEWS, KNOWN -> {}
+            case GONE_SINCE -> contradiction.say(presences.state(client));
+            case NOT_THEIRS -> refuse(RoomRefusal.NOT_THEIRS, env);
+            case FULL -> refuse(RoomRefusal.TOO_MANY, env);
+        }
+    }
+
+    private void glimpse(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
+        if (glimpse.length() > config.glimpseBytesMax()) {
+            refuse(RoomRefusal.STATE_TOO_LONG, env);
+            return;
+        }
+        Taker taker = from.taker;
+        if (taker == null) {
+            taker = new Taker();
+            taker.owe(presences.present());
+            from.taker = taker;
+            send(from, doorsMessage(), env);
+            tellGlimpses(from, env);
+        } else if (glimpse.isEmpty()) {
+            taker.took();
+            tellGlimpses(from, env);
+        }
+        if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
+            presences.glimpse(from.clients.iterator().next(), from, glimpse);
+        }
+    }
+
+    // ---- this peer's application
+
+    private void show(@Nullable String json, Env<? super RoomOutput> env) {
+        long client = document.client();
+        presences.take(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
+        renewalNs = json == null ? Env.NEVER : env.nowNs() + RENEWAL_NS;
+    }
+
+    // ---- other peers
+
+    private void heard(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+        PeerWord word;
+        try {
+            word = PeerWord.read(encoded);
+        } catch (MalformedUpdate wrong) {
+            refuse(RoomRefusal.MALFORMED, env);
+            return;
+        }
+        Member member = members.get(from);
+        if (member == null) {
+            if (members.size() < ANSWERING_MEMBERS_MAX) {
+                // Whoever has only come learns at once who is here.
+                greeting = true;
+                wordNs = env.nowNs();
+            }
+            if (word.silenceMs() == 0) {
+                return;
+            }
+            if (members.size() >= MEMBERS_MAX) {
+                refuse(RoomRefusal.FULL, env);
+                return;
+            }
+            member = new Member(from);
+            members.put(from, member);
+        }
+        if (!word.doors().equals(member.doors)) {
+            member.doors = word.doors();
+            doorsSeen.addAll(word.doors());
+            while (doorsSeen.size() > DOORS_SEEN_MAX) {
+                doorsSeen.removeFirst();
+            }
+            doorsChanged = true;
+        }
+        if (word.silenceMs() == 0) {
+            gone(member, env.nowNs());
+            return;
+        }
+        member.silentFromNs = env.nowNs() + Math.min(word.silenceMs(), 600_000) * 1_000_000;
+        for (ClientState state : word.states()) {
+            if (state.json() == null && presences.isOurs(state.client()) && presences.voice(state.client()) != null) {
+                contradicted(state, env);
+            } else {
+                Presences.Taken taken = presences.take(state, member, env.nowNs());
+                answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
+            }
+        }
+        if (!member.beside) {
+            glimpsed(member, word.glimpses());
+        }
+    }
+
+    private void glimpsed(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+        Member member = members.get(from);
+        // Who has said no word yet may not know the room's secret; what he shows comes again soon.
+        if (member != null) {
+            member.beside = !encoded.isEmpty();
+            try {
+                glimpsed(member, member.beside ? PeerWord.readGlimpses(new ByteReader(encoded.shared())) : Map.of());
+            } catch (MalformedUpdate wrong) {
+                refuse(RoomRefusal.MALFORMED, env);
+            }
+        }
+    }
+
+    private void glimpsed(Member by, Map<Long, Bytes> glimpses) {
+        glimpses.forEach((client, glimpse) -> {
+            if (glimpse.length() <= config.glimpseBytesMax()) {
+                presences.glimpse(client, by, glimpse);
+            }
+        });
+    }
+
+    /** Others take somebody for gone who is here. */
+    private void contradicted(ClientState gone, Env<? super RoomOutput> env) {
+        ClientState known = presences.state(gone.client());
+        if (known.json() == null || gone.clock() < known.clock()) {
+            return;
+        }
+        if (presences.voice(gone.client()) instanceof Visitor visitor) {
+            send(visitor, awareness(List.of(gone)), env);
+        } else {
+            presences.take(
+                    new ClientState(gone.client(), gone.clock() + 1, known.json()), Own.APPLICATION, env.nowNs());
+        }
+    }
+
+    private void gone(Member member, long nowNs) {
+        members.remove(member.peer);
+        doorsChanged |= !member.doors.isEmpty();
+        presences.gone(member, nowNs);
+    }
+
+    // ---- time
+
+    private void tick(Env<? super RoomOutput> env) {
+        long now = env.nowNs();
+        List.copyOf(members.values()).forEach(member -> {
+            if (now >= member.silentFromNs) {
+                gone(member, now);
+            }
+        });
+        if (now >= renewalNs) {
+            // Browsers take whoever says nothing for 30 seconds for gone.
+            show(presences.state(document.client()).json(), env);
+        }
+        settle(env);
+        if (now >= wordNs) {
+            publishing = 0;
+            presences.forget(now);
+            List<Long> ours = presences.ours();
+            boolean somebody = !ours.isEmpty() || !doors.isEmpty();
+            if (somebody || greeting) {
+                publish(presences.states(ours), allNear() ? Map.of() : presences.glimpses(ours), env);
+            }
+            greeting = false;
+            wordNs = now + config.wordNs();
+        }
+    }
+
+    /** Tells everybody what is new. */
+    private void settle(Env<? super RoomOutput> env) {
+        for (Edit edit : edits) {
+            // Each has its own already.
+            List<Long> others = visitors.values().stream()
+                    .filter(visitor -> visitor != edit.origin)
+                    .map(visitor -> visitor.number)
+                    .toList();
+            send(others, message(SYNC, SyncMessages.update(edit.update)), env);
+        }
+        edits.clear();
+        List<Long> news = presences.takeNews();
+        if (!news.isEmpty()) {
+            // Also to those of whom it tells: y-websocket takes a connection on which nothing comes for dead.
+            send(List.copyOf(visitors.keySet()), awareness(presences.states(news)), env);
+            env.out(new RoomOutput.Changed());
+        }
+        if (presences.hasGlimpses() && !resting) {
+            tellGlimpses(presences.takeGlimpsed(), env);
+            resting = true;
+            env.out(new RoomOutput.Rest());
+        }
+        tellPeers(news.stream().filter(presences::isOurs).toList(), env);
+        if (doorsChanged) {
+            doorsChanged = false;
+            send(takingGlimpses(), doorsMessage(), env);
+        }
+    }
+
+    private void tellGlimpses(List<Long> of, Env<? super RoomOutput> env) {
+        for (Visitor visitor : visitors.values()) {
+            if (visitor.taker != null) {
+                visitor.taker.owe(of);
+                tellGlimpses(visitor, env);
+            }
+        }
+        List<Long> ours = of.stream().filter(presences::isOurs).toList();
+        neighbours.forEach((neighbour, taker) -> {
+            taker.owe(ours);
+            tellGlimpses(neighbour, taker, env);
+        });
+        if (!allNear()) {
+            untold.addAll(ours);
+        }
+    }
+
+    private void tellGlimpses(Visitor to, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = to.taker == null ? Map.of() : to.taker.next(presences, to.clients);
+        if (!latest.isEmpty()) {
+            send(to, glimpses(latest), env);
+        }
+    }
+
+    private void tellGlimpses(PeerId to, Taker taker, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = taker.next(presences, Set.of());
+        if (!latest.isEmpty()) {
+            ByteWriter out = new ByteWriter();
+            PeerWord.writeGlimpses(out, latest);
+            env.out(new RoomOutput.Glimpse(to, Bytes.wrap(out.toBytes())));
+        }
+    }
+
+    /** Whether everybody gets our glimpses without the topic, where each is signed, checked and passed on by all. */
+    private boolean allNear() {
+        return neighbours.keySet().containsAll(members.keySet());
+    }
+
+    /** States at once; glimpses as soon as the words before have left, so that a slow network carries the latest alone. */
+    private void tellPeers(List<Long> news, Env<? super RoomOutput> env) {
+        if (!news.isEmpty() || (!untold.isEmpty() && publishing <= 0)) {
+            Map<Long, Bytes> latest = presences.glimpses(untold);
+            untold.clear();
+            publish(presences.states(news), latest, env);
+        }
+    }
+
+    private List<Long> takingGlimpses() {
+        return visitors.values().stream()
+                .filter(visitor -> visitor.taker != null)
+                .map(visitor -> visitor.number)
+                .toList();
+    }
+
+    /** In as many words as it takes: each has room in a message of a topic. */
+    private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
+        boolean somebody = !doors.isEmpty() || !presences.ours().isEmpty() || !states.isEmpty();
+        long silenceMs = somebody ? config.wordNs() * 5 / 2 / 1_000_000 : 0;
+        List<ClientState> part = new ArrayList<>();
+        int bytes = 0;
+        for (ClientState state : states) {
+            int length = state.json() == null ? 0 : 3 * state.json().length();
+            if (bytes + length > WORD_BYTES_MAX) {
+                publish(new PeerWord(silenceMs, doors, part, Map.of()), env);
+                part = new ArrayList<>();
+                bytes = 0;
+            }
+            part.add(state);
+            bytes += length;
+        }
+        publish(new PeerWord(silenceMs, doors, part, glimpses), env);
+    }
+
+    private void publish(PeerWord word, Env<? super RoomOutput> env) {
+        publishing++;
+        env.out(new RoomOutput.Publish(word.encoded()));
+    }
+
+    // ---- messages
+
+    private static Bytes message(int type, byte[] content) {
+        ByteWriter out = new ByteWriter(content.length + 2);
+        out.varUint(type);
+        out.raw(content);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes awareness(Collection<ClientState> states) {
+        ByteWriter content = new ByteWriter();
+        ClientState.write(content, List.copyOf(states));
+        ByteWriter out = new ByteWriter();
+        out.varUint(AWARENESS);
+        out.block(content);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes glimpses(Map<Long, Bytes> glimpses) {
+        ByteWriter out = new ByteWriter();
+        out.varUint(GLIMPSE);
+        PeerWord.writeGlimpses(out, glimpses);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private Bytes doorsMessage() {
+        List<String> all = doors();
+        ByteWriter out = new ByteWriter();
+        out.varUint(DOORS);
+        out.varUint(all.size());
+        all.forEach(out::string);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static void send(Visitor to, Bytes message, Env<? super RoomOutput> env) {
+        send(List.of(to.number), message, env);
+    }
+
+    private static void send(List<Long> to, Bytes message, Env<? super RoomOutput> env) {
+        if (!to.isEmpty()) {
+            env.out(new RoomOutput.Send(to, message));
+        }
+    }
+
+    private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {
+        env.out(new RoomOutput.Refused(why));
+    }
+}

@@ -1,0 +1,136 @@
+package dev.starling.rooms;
+
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.document.wire.Json;
+import dev.starling.document.wire.MalformedUpdate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where browsers with {@code y-webrtc} find each other: they subscribe to rooms and publish what the others need to connect with them.
+ * Nothing of it is understood. Only what a browser says first is
+ * kept: by it the others learn that it is here, and it says so once.
+ */
+public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
+    private static final int FIRST_CHARS_MAX = 1024;
+    private static final int ROOM_CHARS_MAX = 512;
+    private static final int ROOMS_OF_ONE_MAX = 32;
+    /** What two browsers tell each other of their addresses and codecs is some thousand; as bytes it fits into a message of a topic. */
+    private static final int TEXT_CHARS_MAX = 16 << 10;
+
+    private static final String PONG = "{\"type\":\"pong\"}";
+
+    private final int roomsMax;
+    /** What each who is in a room has said first; empty before that. */
+    private final Map<String, Map<Long, String>> rooms = new LinkedHashMap<>();
+
+    /** @param roomsMax rooms that somebody is in, of all browsers together */
+    public SignalMachine(int roomsMax) {
+        this.roomsMax = roomsMax;
+    }
+
+    /** Rooms that somebody is in. */
+    public int rooms() {
+        return rooms.size();
+    }
+
+    @Override
+    public void handle(SignalInput input, Env<? super SignalOutput> env) {
+        switch (input) {
+            case SignalInput.Said(long visitor, String text) -> said(visitor, text, env);
+            case SignalInput.Left(long visitor) ->
+                List.copyOf(rooms.keySet()).forEach(room -> leave(visitor, room, env));
+            case SignalInput.Joined(String room) ->
+                rooms.getOrDefault(room, Map.of()).values().stream()
+                        .filter(first -> !first.isEmpty())
+                        .forEach(first -> env.out(new SignalOutput.Publish(room, first)));
+            case SignalInput.Heard(String room, String text) -> {
+                if (parse(text) instanceof Map<?, ?> message) {
+                    spread(room, message, env);
+                }
+            }
+        }
+    }
+
+    private static @Nullable Object parse(String text) {
+        try {
+            return Json.parse(text);
+        } catch (MalformedUpdate wrong) {
+            return null;
+        }
+    }
+
+    private void said(long visitor, String text, Env<? super SignalOutput> env) {
+        if (text.length() > TEXT_CHARS_MAX) {
+            env.out(new SignalOutput.Refused(RoomRefusal.STATE_TOO_LONG));
+            return;
+        }
+        if (!(parse(text) instanceof Map<?, ?> message) || !(message.get("type") instanceof String type)) {
+            env.out(new SignalOutput.Refused(RoomRefusal.MALFORMED));
+            return;
+        }
+        switch (type) {
+            case "ping" -> env.out(new SignalOutput.Send(List.of(visitor), PONG));
+            case "subscribe" -> topics(message).forEach(room -> enter(visitor, room, env));
+            case "unsubscribe" -> topics(message).forEach(room -> leave(visitor, room, env));
+            case "publish" -> {
+                if (message.get("topic") instanceof String room && rooms.containsKey(room)) {
+                    if (text.length() <= FIRST_CHARS_MAX) {
+                        rooms.get(room).replace(visitor, "", text);
+                    }
+                    spread(room, message, env);
+                    env.out(new SignalOutput.Publish(room, text));
+                }
+            }
+            default -> env.out(new SignalOutput.Refused(RoomRefusal.MALFORMED));
+        }
+    }
+
+    private static List<String> topics(Map<?, ?> message) {
+        return message.get("topics") instanceof List<?> topics
+                ? topics.stream()
+                        .filter(String.class::isInstance)
+                        .map(String.class::cast)
+                        .toList()
+                : List.of();
+    }
+
+    private void enter(long visitor, String room, Env<? super SignalOutput> env) {
+        long entered =
+                rooms.values().stream().filter(in -> in.containsKey(visitor)).count();
+        Map<Long, String> present = rooms.get(room);
+        if (room.length() > ROOM_CHARS_MAX
+                || entered >= ROOMS_OF_ONE_MAX
+                || (present == null && rooms.size() >= roomsMax)) {
+            env.out(new SignalOutput.Refused(RoomRefusal.TOO_MANY));
+            return;
+        }
+        if (present == null) {
+            present = new LinkedHashMap<>();
+            rooms.put(room, present);
+            env.out(new SignalOutput.Wanted(room, true));
+        }
+        present.putIfAbsent(visitor, "");
+    }
+
+    private void leave(long visitor, String room, Env<? super SignalOutput> env) {
+        Map<Long, String> present = rooms.get(room);
+        if (present != null && present.remove(visitor) != null && present.isEmpty()) {
+            rooms.remove(room);
+            env.out(new SignalOutput.Wanted(room, false));
+        }
+    }
+
+    /** To all who are in the room, also to whoever has said it, with their number. */
+    private void spread(String room, Map<?, ?> message, Env<? super SignalOutput> env) {
+        Map<Long, String> present = rooms.get(room);
+        if (present != null) {
+            Map<Object, @Nullable Object> told = new LinkedHashMap<>(message);
+            told.put("clients", (long) present.size());
+            env.out(new SignalOutput.Send(List.copyOf(present.keySet()), Json.write(told)));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package dev.starling.wormhole;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.document.wire.Json;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.identity.SecretBox;
+import dev.starling.identity.Spake2;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What two sides say in a mailbox: first how they agree on a key, then what their applications are, then the applications' messages. The server keeps no order and may
+ * repeat.
+ */
+final class Conversation {
+    private static final String PAKE = "pake";
+    private static final String VERSION = "version";
+    private static final int PHASES_MAX = 1_000;
+
+    private final String side;
+    private final Map<String, @Nullable Object> versions;
+    private final Spake2 pake;
+    private @Nullable WormholeKeys keys;
+    private boolean agreed;
+
+    /** What the server has not repeated to us yet, by phase; and which of it has been sent on this connection. */
+    private final Map<String, String> unconfirmed = new LinkedHashMap<>();
+
+    private final Set<String> sent = new HashSet<>();
+    private final List<Map<String, @Nullable Object>> waiting = new ArrayList<>();
+    private long said;
+    /** What has come before its time, by phase. */
+    private final Map<String, String> early = new HashMap<>();
+
+    private final Set<String> seen = new HashSet<>();
+    private long heard;
+
+    Conversation(Code code, String side, Map<String, @Nullable Object> versions, Env<?> env) {
+        this.side = side;
+        this.versions = versions;
+        byte[] random = new byte[Spake2.RANDOM_BYTES];
+        env.random().nextBytes(random);
+        pake = new Spake2(
+                WormholeKeys.ascii(Normalizer.normalize(code.text(), Normalizer.Form.NFC)),
+                WormholeKeys.ascii(WormholeKeys.APPLICATION),
+                random);
+        unconfirmed.put(
+                PAKE,
+                Bytes.utf8(Json.write(
+                                Map.of("pake_v1", Bytes.wrap(pake.message()).hex())))
+                        .hex());
+    }
+
+    boolean isAgreed() {
+        return agreed;
+    }
+
+    /** On a new connection all that is not confirmed goes out once more. */
+    void again() {
+        sent.clear();
+    }
+
+    /** What is to be sent now, by phase; it counts as sent. */
+    Map<String, String> unsent() {
+        Map<String, String> now = new LinkedHashMap<>(unconfirmed);
+        now.keySet().removeAll(sent);
+        sent.addAll(now.keySet());
+        return now;
+    }
+
+    void confirmed(String phase) {
+        unconfirmed.remove(phase);
+    }
+
+    void say(Map<String, @Nullable Object> message, Env<?> env) {
+        if (agreed) {
+            seal(String.valueOf(said++), message, env);
+        } else {
+            waiting.add(message);
+        }
+    }
+
+    private void seal(String phase, Map<String, @Nullable Object> message, Env<?> env) {
+        WormholeKeys present = keys;
+        if (present == null) {
+            throw new IllegalStateException("nothing is sealed before there is a key");
+        }
+        byte[] nonce = new byte[SecretBox.NONCE_BYTES];
+        env.random().nextBytes(nonce);
+        byte[] box = new SecretBox(present.phase(side, phase))
+                .seal(nonce, Bytes.utf8(Json.write(message)).shared());
+        unconfirmed.put(phase, Bytes.wrap(box).hex());
+    }
+
+    /** A message of the other side. */
+    Optional<WormholeFailure> received(String by, String phase, String body, Env<? super WormholeOutput> env) {
+        if (!seen.add(phase)) {
+            return Optional.empty();
+        }
+        if (seen.size() > PHASES_MAX) {
+            return Optional.of(WormholeFailure.NONSENSE);
+        }
+        early.put(phase, body);
+        if (keys == null) {
+            String first = early.remove(PAKE);
+            if (first == null) {
+                return Optional.empty();
+            }
+            if (!agree(first)) {
+                return Optional.of(WormholeFailure.WRONG_CODE);
+            }
+            seal(VERSION, Map.of("app_versions", versions), env);
+        }
+        if (!agreed) {
+            String second = early.remove(VERSION);
+            if (second == null) {
+                return Optional.empty();
+            }
+            Optional<Map<?, ?>> told = open(by, VERSION, second);
+            if (told.isEmpty()) {
+                return Optional.of(WormholeFailure.WRONG_CODE);
+            }
+            agreed = true;
+            Map<?, ?> theirs = told.get().get("app_versions") instanceof Map<?, ?> of ? of : Map.of();
+            env.out(new WormholeOutput.Agreed(Objects.requireNonNull(keys), theirs));
+            waiting.forEach(message -> seal(String.valueOf(said++), message, env));
+            waiting.clear();
+        }
+        return further(by, env);
+    }
+
+    private Optional<WormholeFailure> further(String by, Env<? super WormholeOutput> env) {
+        while (true) {
+            String phase = String.valueOf(heard);
+            String next = early.remove(phase);
+            if (next == null) {
+                return Optional.empty();
+            }
+            Optional<Map<?, ?>> message = open(by, phase, next);
+            if (message.isEmpty()) {
+                return Optional.of(WormholeFailure.WRONG_CODE);
+            }
+            heard++;
+            env.out(new WormholeOutput.Heard(message.get()));
+        }
+    }
+
+    private boolean agree(String body) {
+        byte[] key = null;
+        if (parse(body) instanceof Map<?, ?> message && message.get("pake_v1") instanceof String theirs) {
+            key = hex(theirs).map(pake::key).orElse(null);
+        }
+        keys = key == null ? null : new WormholeKeys(key);
+        return key != null;
+    }
+
+    private Optional<Map<?, ?>> open(String by, String phase, String body) {
+        WormholeKeys present = Objects.requireNonNull(keys);
+        byte[] plain = hex(body)
+                .map(box -> new SecretBox(present.phase(by, phase)).open(box))
+                .orElse(null);
+        return plain != null && json(plain) instanceof Map<?, ?> message ? Optional.of(message) : Optional.empty();
+    }
+
+    private static @Nullable Object parse(String body) {
+        return hex(body).map(Conversation::json).orElse(null);
+    }
+
+    private static @Nullable Object json(byte[] text) {
+        try {
+            return Json.parse(Bytes.wrap(text).text());
+        } catch (MalformedUpdate wrong) {
+            return null;
+        }
+    }
+
+    private static Optional<byte[]> hex(String text) {
+        try {
+            return Optional.of(Bytes.fromHex(text).shared());
+        } catch (IllegalArgumentException wrong) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,381 @@
+package dev.starling.wormhole;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.document.wire.Json;
+import dev.starling.document.wire.MalformedUpdate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One side of a wormhole: meets the other at a mailbox server, agrees with it on a key by the code, and passes sealed messages. Connections with the server may
+ * come and go; what it may not know by now is said again.
+ */
+public final class WormholeMachine implements Machine<WormholeInput, WormholeOutput> {
+    private static final int SIDE_BYTES = 5;
+    private static final int ID_BYTES = 2;
+    private static final long SECOND = 1_000_000_000L;
+    private static final long FIRST_WAIT_NS = SECOND;
+    private static final long WAIT_MAX_NS = 60 * SECOND;
+    /** How often the place of a code that is used again is looked at. */
+    private static final long LOOK_NS = SECOND / 5;
+    /** Whoever has come before us releases the place at once; after so long it is the other side who waits there. */
+    private static final long TAKEN_NS_MAX = 2 * SECOND;
+    /** So long others may be using the code before it counts as spent. */
+    private static final long CROWDED_NS_MAX = 120 * SECOND;
+
+    /** What the program calls itself to the server. */
+    private static final List<Object> CLIENT = List.of("starling", "0.1");
+
+    private final WormholePlan plan;
+    private String side = "";
+    private Optional<Code> code;
+    private @Nullable String mailbox;
+    private @Nullable Conversation talk;
+
+    private boolean connected;
+    private boolean welcomed;
+    /** Since when the server has been reached once, it is worth waiting for. */
+    private boolean known;
+
+    private boolean released;
+    private boolean closing;
+    private boolean over;
+    private long waitNs = FIRST_WAIT_NS;
+    private long deadlineNs = Env.NEVER;
+    private long takenSinceNs = Env.NEVER;
+    private long freeSinceNs = Env.NEVER;
+    private long crowdedSinceNs = Env.NEVER;
+    /** What was said before there was anybody to seal it for. */
+    private final List<Map<String, @Nullable Object>> early = new ArrayList<>();
+
+    public WormholeMachine(WormholePlan plan) {
+        this.plan = plan;
+        code = plan.code();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return deadlineNs;
+    }
+
+    @Override
+    public void handle(WormholeInput input, Env<? super WormholeOutput> env) {
+        if (over) {
+            return;
+        }
+        switch (input) {
+            case WormholeInput.Connected c -> {
+                connected = true;
+                welcomed = false;
+            }
+            case WormholeInput.Received(String text) -> received(text, env);
+            case WormholeInput.Disconnected(String reason) -> disconnected(reason, env);
+            case WormholeInput.Tick t -> tick(env);
+            case WormholeInput.Say(Map<String, @Nullable Object> message) -> {
+                if (talk == null) {
+                    early.add(message);
+                } else {
+                    talk.say(message, env);
+                    flush(env);
+                }
+            }
+            case WormholeInput.Close c -> close(env);
+        }
+    }
+
+    // ---- the connection
+
+    private void disconnected(String reason, Env<? super WormholeOutput> env) {
+        connected = false;
+        welcomed = false;
+        if (!known) {
+            fail(WormholeFailure.UNREACHABLE, reason, env);
+        } else {
+            // A quarter more or less, so that those whom a server has lost do not come back at the same moment.
+            deadlineNs = env.nowNs() + waitNs * 3 / 4 + env.random().nextLong(waitNs / 2);
+            waitNs = Math.min(WAIT_MAX_NS, waitNs * 3 / 2);
+        }
+    }
+
+    private void tick(Env<? super WormholeOutput> env) {
+        if (env.nowNs() < deadlineNs) {
+            return;
+        }
+        deadlineNs = Env.NEVER;
+        if (!connected) {
+            env.out(new WormholeOutput.Connect());
+        } else if (welcomed && mailbox == null) {
+            ask("list", Map.of(), env);
+        }
+    }
+
+    private void ask(String type, Map<String, ?> fields, Env<? super WormholeOutput> env) {
+        Map<String, Object> message = new LinkedHashMap<>();
+        message.put("type", type);
+        byte[] id = new byte[ID_BYTES];
+        env.random().nextBytes(id);
+        message.put("id", Bytes.wrap(id).hex());
+        message.putAll(fields);
+        env.out(new WormholeOutput.Send(Json.write(message)));
+    }
+
+    private void fail(WormholeFailure why, String reason, Env<? super WormholeOutput> env) {
+        if (connected) {
+            if (welcomed && mailbox != null) {
+                ask("close", Map.of("mailbox", mailbox, "mood", mood(why)), env);
+            }
+            env.out(new WormholeOutput.Disconnect());
+        }
+        over = true;
+        deadlineNs = Env.NEVER;
+        env.out(new WormholeOutput.Failed(why, reason));
+    }
+
+    private static String mood(WormholeFailure why) {
+        return why == WormholeFailure.WRONG_CODE ? "scary" : "errory";
+    }
+
+    // ---- what the server says
+
+    private void received(String text, Env<? super WormholeOutput> env) {
+        Object parsed;
+        try {
+            parsed = Json.parse(text);
+        } catch (MalformedUpdate wrong) {
+            parsed = null;
+        }
+        if (!(parsed instanceof Map<?, ?> message) || !(message.get("type") instanceof String type)) {
+            fail(WormholeFailure.NONSENSE, "the mailbox server sends something else than JSON with a type", env);
+            return;
+        }
+        switch (type) {
+            case "welcome" -> welcome(message.get("welcome") instanceof Map<?, ?> told ? told : Map.of(), env);
+            case "nameplates" -> nameplates(message, env);
+            case "allocated" -> allocated(message, env);
+            case "claimed" -> claimed(message, env);
+            case "message" -> message(message, env);
+            case "closed" -> {
+                over = true;
+                env.out(new WormholeOutput.Disconnect());
+                env.out(new WormholeOutput.Closed());
+            }
+            case "error" -> error(String.valueOf(message.get("error")), env);
+            default -> {
+                // ack, released, pong, and what later servers may tell.
+            }
+        }
+    }
+
+    private void welcome(Map<?, ?> told, Env<? super WormholeOutput> env) {
+        if (told.get("error") instanceof String error) {
+            fail(WormholeFailure.REFUSED, "the mailbox server says: " + error, env);
+            return;
+        }
+        if (told.get("motd") instanceof String notice && !known) {
+            env.out(new WormholeOutput.Notice(notice));
+        }
+        if (told.get("permission-required") instanceof Map<?, ?> wanted && !permitted(wanted, env)) {
+            return;
+        }
+        known = true;
+        welcomed = true;
+        waitNs = FIRST_WAIT_NS;
+        if (side.isEmpty()) {
+            side = newSide(env);
+        }
+        ask("bind", Map.of("appid", WormholeKeys.APPLICATION, "side", side, "client_version", CLIENT), env);
+        resume(env);
+    }
+
+    private static String newSide(Env<? super WormholeOutput> env) {
+        byte[] bytes = new byte[SIDE_BYTES];
+        env.random().nextBytes(bytes);
+        return Bytes.wrap(bytes).hex();
+    }
+
+    private boolean permitted(Map<?, ?> wanted, Env<? super WormholeOutput> env) {
+        if (wanted.containsKey("none")) {
+            return true;
+        }
+        if (wanted.get("hashcash") instanceof Map<?, ?> cost
+                && cost.get("bits") instanceof Long bits
+                && cost.get("resource") instanceof String resource
+                && bits <= Hashcash.BITS_MAX) {
+            String stamp = Hashcash.mint(bits.intValue(), resource, env.epochMs(), env.random());
+            ask("submit-permissions", Map.of("method", "hashcash", "stamp", stamp), env);
+            return true;
+        }
+        fail(WormholeFailure.REFUSED, "the mailbox server wants a permission that this program cannot get", env);
+        return false;
+    }
+
+    /** Whatever the server may not know by now. */
+    private void resume(Env<? super WormholeOutput> env) {
+        if (mailbox != null) {
+            enter(mailbox, env);
+        } else if (closing) {
+            over = true;
+            env.out(new WormholeOutput.Disconnect());
+            env.out(new WormholeOutput.Closed());
+        } else if (code.isEmpty()) {
+            ask("allocate", Map.of(), env);
+        } else if (plan.again() || plan.expects()) {
+            ask("list", Map.of(), env);
+        } else {
+            claim(env);
+        }
+    }
+
+    private void claim(Env<? super WormholeOutput> env) {
+        ask("claim", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+    }
+
+    private void nameplates(Map<?, ?> message, Env<? super WormholeOutput> env) {
+        if (mailbox != null || code.isEmpty()) {
+            return;
+        }
+        String ours = code.get().nameplate();
+        boolean taken = message.get("nameplates") instanceof List<?> all
+                && all.stream().anyMatch(one -> one instanceof Map<?, ?> plate && ours.equals(plate.get("id")));
+        if (plan.again() && taken && !plan.expects()) {
+            takenSinceNs = Math.min(takenSinceNs, env.nowNs());
+            if (env.nowNs() - takenSinceNs < TAKEN_NS_MAX) {
+                deadlineNs = env.nowNs() + LOOK_NS;
+                return;
+            }
+        }
+        if (plan.expects() && !taken) {
+            boolean others = plan.again() || crowdedSinceNs != Env.NEVER;
+            freeSinceNs = Math.min(freeSinceNs, env.nowNs());
+            if (others && env.nowNs() - freeSinceNs < 2 * TAKEN_NS_MAX) {
+                // The sender is about to come back: whoever is there before him meets others who wait.
+                deadlineNs = env.nowNs() + LOOK_NS;
+                return;
+            }
+            env.out(new WormholeOutput.NobodyYet());
+        }
+        freeSinceNs = Env.NEVER;
+        claim(env);
+    }
+
+    private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
+        if (!(message.get("nameplate") instanceof String nameplate) || !Code.isValid(nameplate)) {
+            fail(WormholeFailure.NONSENSE, "the mailbox server has given a place that is no number", env);
+            return;
+        }
+        byte[] words = new byte[plan.words()];
+        env.random().nextBytes(words);
+        Code made = Code.at(nameplate, words);
+        code = Optional.of(made);
+        env.out(new WormholeOutput.Named(made));
+        claim(env);
+    }
+
+    private void claimed(Map<?, ?> message, Env<? super WormholeOutput> env) {
+        if (mailbox == null && message.get("mailbox") instanceof String given) {
+            mailbox = given;
+            talk = new Conversation(code.orElseThrow(), side, plan.versions(), env);
+            early.forEach(said -> talk.say(said, env));
+            early.clear();
+            enter(given, env);
+        }
+    }
+
+    private void enter(String where, Env<? super WormholeOutput> env) {
+        ask("open", Map.of("mailbox", where), env);
+        Conversation present = talk;
+        if (present != null) {
+            present.again();
+            flush(env);
+        }
+        if (closing) {
+            leave(env);
+        }
+    }
+
+    private void flush(Env<? super WormholeOutput> env) {
+        Conversation present = talk;
+        if (welcomed && present != null) {
+            present.unsent().forEach((phase, body) -> ask("add", Map.of("phase", phase, "body", body), env));
+        }
+    }
+
+    private void message(Map<?, ?> message, Env<? super WormholeOutput> env) {
+        Conversation present = talk;
+        if (present == null
+                || !(message.get("side") instanceof String by)
+                || !(message.get("phase") instanceof String phase)
+                || !(message.get("body") instanceof String body)) {
+            return;
+        }
+        if (by.equals(side)) {
+            present.confirmed(phase);
+            return;
+        }
+        if (!released) {
+            released = true;
+            ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+        }
+        Optional<WormholeFailure> wrong = present.received(by, phase, body, env);
+        if (wrong.isPresent()) {
+            fail(
+                    wrong.get(),
+                    wrong.get() == WormholeFailure.WRONG_CODE
+                            ? "the other side had another code; this one is spent, make a new one"
+                            : "the other side does not speak as wormholes do",
+                    env);
+            return;
+        }
+        flush(env);
+    }
+
+    private void error(String error, Env<? super WormholeOutput> env) {
+        if (error.equals("crowded") || error.equals("reclaimed")) {
+            crowdedSinceNs = Math.min(crowdedSinceNs, env.nowNs());
+            if (mailbox == null && (plan.again() || plan.expects()) && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
+                // Two others are there just now, and will leave.
+                side = newSide(env);
+                env.out(new WormholeOutput.Disconnect());
+                disconnected(error, env);
+                return;
+            }
+            fail(WormholeFailure.CROWDED, "more than two have used this code; make a new one", env);
+        } else {
+            fail(WormholeFailure.NONSENSE, "the mailbox server says: " + error, env);
+        }
+    }
+
+    // ---- the end
+
+    private void close(Env<? super WormholeOutput> env) {
+        if (closing) {
+            return;
+        }
+        closing = true;
+        if (mailbox == null || !known) {
+            over = true;
+            deadlineNs = Env.NEVER;
+            env.out(new WormholeOutput.Disconnect());
+            env.out(new WormholeOutput.Closed());
+        } else if (welcomed) {
+            leave(env);
+        }
+    }
+
+    private void leave(Env<? super WormholeOutput> env) {
+        if (!released) {
+            released = true;
+            ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+        }
+        Conversation present = talk;
+        String mood = present != null && present.isAgreed() ? "happy" : "lonely";
+        ask("close", Map.of("mailbox", Objects.requireNonNull(mailbox), "mood", mood), env);
+    }
+}

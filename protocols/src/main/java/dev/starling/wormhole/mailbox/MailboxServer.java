@@ -1,0 +1,505 @@
+package dev.starling.wormhole.mailbox;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.document.wire.Json;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.wormhole.Code;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the two sides of a wormhole meet by a number, and leave messages for each other that the server cannot read. Answers as magic-wormhole's server does; but a third side
+ * that was refused does not keep the first two out.
+ */
+public final class MailboxServer implements Machine<MailboxInput, MailboxOutput> {
+    private static final int NAME_CHARS_MAX = 200;
+    private static final int ID_BYTES = 8;
+    private static final int PLACES_MAX = 999_999;
+    private static final double MS = 1_000;
+    private static final char[] BASE_32 = "abcdefghijklmnopqrstuvwxyz234567".toCharArray();
+
+    /** Somebody's connection. */
+    private static final class Visitor {
+        @Nullable
+        String space;
+
+        String side = "";
+        boolean allocated;
+        String claimed = "";
+        boolean released;
+
+        @Nullable
+        Mailbox open;
+
+        String opened = "";
+        boolean closed;
+    }
+
+    private final MailboxLimits limits;
+    private final String notice;
+    private final Map<Long, Visitor> visitors = new HashMap<>();
+    /** By application, then by id. */
+    private final Map<String, Map<String, Mailbox>> spaces = new LinkedHashMap<>();
+
+    private long bytes;
+    private long lookNs = Env.NEVER;
+
+    /** @param notice what everybody who comes is to read; may be empty */
+    public MailboxServer(MailboxLimits limits, String notice) {
+        this.limits = limits;
+        this.notice = notice;
+    }
+
+    /** Mailboxes that there are. */
+    public int mailboxes() {
+        return spaces.values().stream().mapToInt(Map::size).sum();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return lookNs;
+    }
+
+    @Override
+    public void handle(MailboxInput input, Env<? super MailboxOutput> env) {
+        switch (input) {
+            case MailboxInput.Joined(long number) -> {
+                visitors.put(number, new Visitor());
+                answer(number, "welcome", Map.of("welcome", notice.isEmpty() ? Map.of() : Map.of("motd", notice)), env);
+            }
+            case MailboxInput.Said(long number, String text) -> {
+                Visitor visitor = visitors.get(number);
+                if (visitor != null) {
+                    said(number, visitor, text, env);
+                }
+            }
+            case MailboxInput.Left(long number) -> {
+                Visitor visitor = visitors.remove(number);
+                if (visitor != null && visitor.open != null) {
+                    visitor.open.listeners.remove(number);
+                    visitor.open.usedNs = env.nowNs();
+                }
+            }
+            case MailboxInput.Tick t -> prune(env);
+        }
+        if (lookNs == Env.NEVER && !spaces.isEmpty()) {
+            lookNs = env.nowNs() + limits.idle().toNanos() / 2;
+        }
+    }
+
+    // ---- answers
+
+    private static void answer(
+            long visitor, String type, Map<String, ? extends @Nullable Object> fields, Env<? super MailboxOutput> env) {
+        Map<String, @Nullable Object> message = new LinkedHashMap<>(fields);
+        message.put("type", type);
+        message.put("server_tx", env.epochMs() / MS);
+        env.out(new MailboxOutput.Send(visitor, Json.write(message)));
+    }
+
+    /** What cannot be done as it was asked for; the connection stays. */
+    private static final class Wrong extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Wrong(String error) {
+            super(error, null, false, false);
+        }
+    }
+
+    private void said(long number, Visitor visitor, String text, Env<? super MailboxOutput> env) {
+        Object parsed;
+        try {
+            parsed = Json.parse(text);
+        } catch (MalformedUpdate wrong) {
+            parsed = null;
+        }
+        if (!(parsed instanceof Map<?, ?> message)) {
+            env.out(new MailboxOutput.Dismiss(number, "a message is a JSON object"));
+            return;
+        }
+        try {
+            if (!(message.get("type") instanceof String type)) {
+                throw new Wrong("missing 'type'");
+            }
+            Map<String, @Nullable Object> confirmed = new LinkedHashMap<>();
+            confirmed.put("id", message.get("id"));
+            answer(number, "ack", confirmed, env);
+            obey(number, visitor, type, message, env);
+        } catch (Wrong wrong) {
+            Map<String, Object> error = new LinkedHashMap<>();
+            error.put("error", String.valueOf(wrong.getMessage()));
+            error.put("orig", message);
+            answer(number, "error", error, env);
+        }
+    }
+
+    private void obey(long number, Visitor visitor, String type, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws Wrong {
+        if (type.equals("ping")) {
+            Object ping = message.get("ping");
+            if (ping == null) {
+                throw new Wrong("ping requires 'ping'");
+            }
+            answer(number, "pong", Map.of("pong", ping), env);
+            return;
+        }
+        if (type.equals("bind")) {
+            bind(visitor, message);
+            return;
+        }
+        String space = visitor.space;
+        if (space == null) {
+            throw new Wrong("must bind first");
+        }
+        switch (type) {
+            case "list" -> {
+                List<Map<String, String>> all = boxes(space).values().stream()
+                        .filter(Mailbox::isClaimed)
+                        .map(box -> Map.of("id", box.nameplate))
+                        .toList();
+                answer(number, "nameplates", Map.of("nameplates", all), env);
+            }
+            case "allocate" -> allocate(number, visitor, space, env);
+            case "claim" -> claim(number, visitor, space, message, env);
+            case "release" -> release(number, visitor, space, message, env);
+            case "open" -> open(number, visitor, space, message, env);
+            case "add" -> add(visitor, message, env);
+            case "close" -> close(number, visitor, space, message, env);
+            default -> throw new Wrong("unknown type");
+        }
+    }
+
+    private static void bind(Visitor visitor, Map<?, ?> message) throws Wrong {
+        if (visitor.space != null) {
+            throw new Wrong("already bound");
+        }
+        String space = name(message, "appid", "bind requires 'appid'");
+        visitor.side = name(message, "side", "bind requires 'side'");
+        visitor.space = space;
+    }
+
+    private static String name(Map<?, ?> message, String field, String missing) throws Wrong {
+        if (!(message.get(field) instanceof String name)) {
+            throw new Wrong(missing);
+        }
+        if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
+            throw new Wrong("'" + field + "' has 1 to " + NAME_CHARS_MAX + " characters");
+        }
+        return name;
+    }
+
+    private Map<String, Mailbox> boxes(String space) {
+        return spaces.getOrDefault(space, Map.of());
+    }
+
+    // ---- numbers
+
+    private Optional<Mailbox> named(String space, String nameplate) {
+        return boxes(space).values().stream()
+                .filter(box -> box.nameplate.equals(nameplate) && !box.claims.isEmpty())
+                .findFirst();
+    }
+
+    private void allocate(long number, Visitor visitor, String space, Env<? super MailboxOutput> env) throws Wrong {
+        if (visitor.allocated) {
+            throw new Wrong("you already allocated one, don't be greedy");
+        }
+        String free = free(space, env);
+        hold(space, free, visitor.side, env);
+        visitor.allocated = true;
+        answer(number, "allocated", Map.of("nameplate", free), env);
+    }
+
+    /** Short ones first; at random, so that nobody guesses the next. */
+    private String free(String space, Env<?> env) throws Wrong {
+        for (int from = 1; from <= PLACES_MAX; from *= 10) {
+            List<String> free = new ArrayList<>();
+            int until = from * 10;
+            if (from < 1_000) {
+                for (int i = from; i < until; i++) {
+                    if (named(space, String.valueOf(i)).isEmpty()) {
+                        free.add(String.valueOf(i));
+                    }
+                }
+            } else {
+                String drawn = String.valueOf(env.random().nextInt(from, until));
+                if (named(space, drawn).isEmpty()) {
+                    free.add(drawn);
+                }
+            }
+            if (!free.isEmpty()) {
+                return free.get(env.random().nextInt(free.size()));
+            }
+        }
+        throw new Wrong("no nameplate is free; try again later");
+    }
+
+    private Mailbox hold(String space, String nameplate, String side, Env<? super MailboxOutput> env) throws Wrong {
+        Optional<Mailbox> present = named(space, nameplate);
+        Mailbox box = present.isPresent() ? present.get() : make(space, newId(env), nameplate, env);
+        if (Boolean.FALSE.equals(box.claims.get(side))) {
+            throw new Wrong("reclaimed");
+        }
+        if (!box.admits(side)) {
+            throw new Wrong("crowded");
+        }
+        box.claims.put(side, true);
+        box.sides.put(side, true);
+        box.usedNs = env.nowNs();
+        env.out(new MailboxOutput.Changed());
+        return box;
+    }
+
+    private static String newId(Env<?> env) {
+        byte[] random = new byte[ID_BYTES];
+        env.random().nextBytes(random);
+        StringBuilder text = new StringBuilder();
+        long left = 0;
+        int bits = 0;
+        for (byte one : random) {
+            left = (left << 8) | (one & 0xff);
+            bits += 8;
+            while (bits >= 5) {
+                bits -= 5;
+                text.append(BASE_32[(int) ((left >>> bits) & 31)]);
+            }
+        }
+        return text.append(BASE_32[(int) ((left << (5 - bits)) & 31)]).toString();
+    }
+
+    private Mailbox make(String space, String id, String nameplate, Env<?> env) throws Wrong {
+        if (mailboxes() >= limits.mailboxes() || bytes >= limits.bytes()) {
+            throw new Wrong("this server is full; try again in some minutes");
+        }
+        Mailbox made = new Mailbox(id, nameplate, env.nowNs());
+        spaces.computeIfAbsent(space, name -> new LinkedHashMap<>()).put(id, made);
+        return made;
+    }
+
+    private void claim(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws Wrong {
+        String nameplate = name(message, "nameplate", "claim requires 'nameplate'");
+        if (!visitor.claimed.isEmpty()) {
+            throw new Wrong("only one claim per connection");
+        }
+        if (!Code.isValid(nameplate) || nameplate.contains("-")) {
+            env.out(new MailboxOutput.Dismiss(number, "a nameplate is a number"));
+            return;
+        }
+        Mailbox box = hold(space, nameplate, visitor.side, env);
+        visitor.claimed = nameplate;
+        answer(number, "claimed", Map.of("mailbox", box.id), env);
+    }
+
+    private void release(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws Wrong {
+        if (visitor.released) {
+            throw new Wrong("only one release per connection");
+        }
+        String nameplate = visitor.claimed;
+        if (message.get("nameplate") instanceof String given) {
+            if (!nameplate.isEmpty() && !nameplate.equals(given)) {
+                throw new Wrong("release and claim must use same nameplate");
+            }
+            nameplate = given;
+        } else if (nameplate.isEmpty()) {
+            throw new Wrong("release without nameplate must follow claim");
+        }
+        visitor.released = true;
+        named(space, nameplate).ifPresent(box -> {
+            box.claims.replace(visitor.side, false);
+            if (!box.isClaimed()) {
+                // The number is free again; the mailbox stays for those who have it.
+                box.claims.clear();
+            }
+            tidy(space, box);
+        });
+        env.out(new MailboxOutput.Changed());
+        answer(number, "released", Map.of(), env);
+    }
+
+    // ---- mailboxes
+
+    private void open(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws Wrong {
+        String id = name(message, "mailbox", "open requires 'mailbox'");
+        if (visitor.open != null || visitor.closed) {
+            throw new Wrong("only one open per connection");
+        }
+        Mailbox present = boxes(space).get(id);
+        Mailbox box = present == null ? make(space, id, "", env) : present;
+        if (!box.admits(visitor.side)) {
+            throw new Wrong("crowded");
+        }
+        box.sides.put(visitor.side, true);
+        box.listeners.add(number);
+        box.usedNs = env.nowNs();
+        visitor.open = box;
+        visitor.opened = id;
+        env.out(new MailboxOutput.Changed());
+        box.messages.forEach(stored -> answer(number, "message", stored, env));
+    }
+
+    private void add(Visitor visitor, Map<?, ?> message, Env<? super MailboxOutput> env) throws Wrong {
+        Mailbox box = visitor.open;
+        if (box == null) {
+            throw new Wrong("must open mailbox before adding");
+        }
+        if (!message.containsKey("phase")) {
+            throw new Wrong("missing 'phase'");
+        }
+        if (!message.containsKey("body")) {
+            throw new Wrong("missing 'body'");
+        }
+        Map<String, @Nullable Object> stored = new LinkedHashMap<>();
+        stored.put("side", visitor.side);
+        stored.put("phase", message.get("phase"));
+        stored.put("body", message.get("body"));
+        stored.put("id", message.get("id"));
+        int length = Json.write(stored).length();
+        if (box.bytes + length > limits.mailboxBytes() || bytes + length > limits.bytes()) {
+            throw new Wrong("too much for this server; say less, or send it as a file");
+        }
+        stored.put("server_rx", env.epochMs() / MS);
+        box.messages.add(stored);
+        box.bytes += length;
+        bytes += length;
+        box.usedNs = env.nowNs();
+        env.out(new MailboxOutput.Changed());
+        box.listeners.forEach(listener -> answer(listener, "message", stored, env));
+    }
+
+    private void close(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws Wrong {
+        if (visitor.closed) {
+            throw new Wrong("only one close per connection");
+        }
+        String id = visitor.opened;
+        if (message.get("mailbox") instanceof String given) {
+            if (!id.isEmpty() && !id.equals(given)) {
+                throw new Wrong("open and close must use same mailbox");
+            }
+            id = given;
+        } else if (id.isEmpty()) {
+            throw new Wrong("close without mailbox must follow open");
+        }
+        visitor.closed = true;
+        visitor.open = null;
+        Mailbox box = boxes(space).get(id);
+        if (box != null) {
+            box.listeners.remove(number);
+            box.sides.replace(visitor.side, false);
+            box.claims.replace(visitor.side, false);
+            tidy(space, box);
+        }
+        env.out(new MailboxOutput.Changed());
+        answer(number, "closed", Map.of(), env);
+    }
+
+    private void tidy(String space, Mailbox box) {
+        if (box.isOver()) {
+            forget(space, box);
+        }
+    }
+
+    private void forget(String space, Mailbox box) {
+        Map<String, Mailbox> all = spaces.get(space);
+        if (all != null && all.remove(box.id) != null) {
+            bytes -= box.bytes;
+            if (all.isEmpty()) {
+                spaces.remove(space);
+            }
+        }
+    }
+
+    private void prune(Env<? super MailboxOutput> env) {
+        if (env.nowNs() < lookNs) {
+            return;
+        }
+        lookNs = Env.NEVER;
+        long latest = env.nowNs() - limits.idle().toNanos();
+        List.copyOf(spaces.entrySet())
+                .forEach(space -> List.copyOf(space.getValue().values()).stream()
+                        .filter(box -> box.listeners.isEmpty() && box.usedNs <= latest)
+                        .forEach(box -> {
+                            forget(space.getKey(), box);
+                            env.out(new MailboxOutput.Changed());
+                        }));
+    }
+
+    // ---- over a restart
+
+    /** All that is needed to go on after a restart; connections are made anew. */
+    public Bytes snapshot() {
+        List<Map<String, Object>> all = new ArrayList<>();
+        spaces.forEach((space, boxes) -> boxes.values().forEach(box -> {
+            Map<String, Object> kept = new LinkedHashMap<>();
+            kept.put("space", space);
+            kept.put("id", box.id);
+            kept.put("nameplate", box.nameplate);
+            kept.put("sides", box.sides);
+            kept.put("claims", box.claims);
+            kept.put("messages", box.messages);
+            all.add(kept);
+        }));
+        return Bytes.utf8(Json.write(Map.of("mailboxes", all)));
+    }
+
+    /**
+     * Goes on where another life has ended; before anything else happens.
+     *
+     * @return false where this is no snapshot: then the server begins without
+     */
+    public boolean restore(Bytes snapshot, long nowNs) {
+        if (snapshot.isEmpty()) {
+            return true;
+        }
+        Object parsed;
+        try {
+            parsed = Json.parse(snapshot.text());
+        } catch (MalformedUpdate wrong) {
+            return false;
+        }
+        if (!(parsed instanceof Map<?, ?> kept) || !(kept.get("mailboxes") instanceof List<?> all)) {
+            return false;
+        }
+        for (Object one : all) {
+            if (one instanceof Map<?, ?> fields
+                    && fields.get("space") instanceof String space
+                    && fields.get("id") instanceof String id
+                    && fields.get("nameplate") instanceof String nameplate) {
+                Mailbox box = new Mailbox(id, nameplate, nowNs);
+                flags(fields.get("sides"), box.sides);
+                flags(fields.get("claims"), box.claims);
+                messages(fields.get("messages"), box);
+                bytes += box.bytes;
+                spaces.computeIfAbsent(space, name -> new LinkedHashMap<>()).put(id, box);
+            }
+        }
+        return true;
+    }
+
+    private static void flags(@Nullable Object kept, Map<String, Boolean> into) {
+        if (kept instanceof Map<?, ?> sides) {
+            sides.forEach((side, flag) -> into.put(String.valueOf(side), Boolean.TRUE.equals(flag)));
+        }
+    }
+
+    private static void messages(@Nullable Object kept, Mailbox into) {
+        for (Object one : kept instanceof List<?> all ? all : List.of()) {
+            if (one instanceof Map<?, ?> message) {
+                Map<String, @Nullable Object> stored = new LinkedHashMap<>();
+                message.forEach((name, value) -> stored.put(String.valueOf(name), value));
+                into.messages.add(stored);
+                into.bytes += Json.write(stored).length();
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.starling.wormhole.transit;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Brings two connections together whose owners share a secret, so that bytes can go from one to the other. Whoever has the connections does what the answers say and hands in what
+ * comes until two have met. For one thread at a time.
+ */
+public final class RelayDesk {
+    private static final int LINE_BYTES_MAX = 1024;
+    private static final Pattern REQUEST =
+            Pattern.compile("please relay ([0-9a-zA-Z]{64})(?: for side ([0-9a-zA-Z]{16}))?");
+
+    /** What is to be done with a connection. */
+    public sealed interface Answer {
+        /** Write a line to it and close it. */
+        record Refuse(long connection, String line) implements Answer {}
+
+        /** Close it: another one of the same side has been chosen. */
+        record Spare(long connection) implements Answer {}
+
+        /** Write {@code ok} to both; from now on what comes from one goes to the other. */
+        record Join(long first, long second) implements Answer {}
+    }
+
+    private record Waiting(long connection, String side) {}
+
+    private final Map<Long, StringBuilder> lines = new HashMap<>();
+    /** Those who have said what they want, by token, oldest first. */
+    private final Map<String, List<Waiting>> waiting = new LinkedHashMap<>();
+
+    private final Map<Long, String> tokens = new HashMap<>();
+
+    public RelayDesk() {}
+
+    /** Connections that have not met another. */
+    public int waiting() {
+        return lines.size() + tokens.size();
+    }
+
+    /** Bytes of a connection that has not met another; takes them all. */
+    public List<Answer> received(long connection, ByteBuffer data) {
+        if (tokens.containsKey(connection)) {
+            left(connection);
+            return List.of(new Answer.Refuse(connection, "impatient\n"));
+        }
+        StringBuilder line = lines.computeIfAbsent(connection, number -> new StringBuilder());
+        while (data.hasRemaining()) {
+            char next = (char) (data.get() & 0xff);
+            if (next == '\n') {
+                lines.remove(connection);
+                return data.hasRemaining()
+                        ? List.of(new Answer.Refuse(connection, "impatient\n"))
+                        : asked(connection, line.toString());
+            }
+            line.append(next);
+            if (line.length() >= LINE_BYTES_MAX) {
+                lines.remove(connection);
+                return List.of(new Answer.Refuse(connection, "bad handshake\n"));
+            }
+        }
+        return List.of();
+    }
+
+    private List<Answer> asked(long connection, String line) {
+        Matcher request = REQUEST.matcher(line);
+        if (!request.matches()) {
+            return List.of(new Answer.Refuse(connection, "bad handshake\n"));
+        }
+        String token = request.group(1);
+        String side = request.group(2) == null ? "" : request.group(2);
+        List<Waiting> present = waiting.computeIfAbsent(token, name -> new ArrayList<>());
+        for (Waiting other : present) {
+            if (side.isEmpty() || other.side.isEmpty() || !side.equals(other.side)) {
+                List<Answer> answers = new ArrayList<>();
+                answers.add(new Answer.Join(other.connection, connection));
+                present.stream()
+                        .filter(spare -> spare.connection != other.connection)
+                        .forEach(spare -> answers.add(new Answer.Spare(spare.connection)));
+                present.forEach(gone -> tokens.remove(gone.connection));
+                waiting.remove(token);
+                return answers;
+            }
+        }
+        present.add(new Waiting(connection, side));
+        tokens.put(connection, token);
+        return List.of();
+    }
+
+    /** A connection has ended that had not met another. */
+    public void left(long connection) {
+        lines.remove(connection);
+        String token = tokens.remove(connection);
+        List<Waiting> present = token == null ? null : waiting.get(token);
+        if (present != null) {
+            present.removeIf(one -> one.connection == connection);
+            if (present.isEmpty()) {
+                waiting.remove(token);
+            }
+        }
+    }
+
+    /** The bytes of a line. */
+    public static byte[] bytes(String line) {
+        return line.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,414 @@
+package dev.starling.bittorrent.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Bencoded;
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.PackedPeers;
+import dev.starling.bittorrent.wire.WireHandshake;
+import dev.starling.bittorrent.wire.WireMessage;
+import dev.starling.bittorrent.wire.WireMessage.Block;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.identity.Hashes;
+import dev.starling.testing.TestEnv;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** BEP 3, 5, 6, 9, 10, 11, 27: one machine, and what others say to it. */
+class TorrentMachineTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int PIECE = 64 << 10;
+    private static final int OUR_PORT = 6881;
+    private static final Bytes OURS = id(100);
+
+    private final SplittableRandom random = new SplittableRandom(3);
+    private final List<TorrentOutput> out = new ArrayList<>();
+    private long nowNs = SECOND;
+    private TorrentMachine machine = machine(torrent(8, false));
+
+    private static Bytes id(int number) {
+        byte[] id = new byte[20];
+        id[0] = (byte) number;
+        return Bytes.wrap(id);
+    }
+
+    private static Metainfo torrent(int pieces, boolean secret) {
+        Map<String, byte[]> info = new TreeMap<>();
+        info.put("name", Bencode.text("notes"));
+        info.put("piece length", Bencode.number(PIECE));
+        info.put("length", Bencode.number((long) pieces * PIECE));
+        info.put("pieces", Bencode.bytes(new byte[20 * pieces]));
+        info.put("private", Bencode.number(secret ? 1 : 0));
+        return Metainfo.ofInfo(Bytes.wrap(Bencode.table(info)), List.of());
+    }
+
+    private TorrentMachine machine(Metainfo torrent) {
+        return new TorrentMachine(TorrentConfig.DEFAULT.at(OUR_PORT).withDht(), torrent.infoHash(), OURS);
+    }
+
+    private void give(TorrentInput input) {
+        machine.handle(input, new TestEnv<>(nowNs, out::add, random));
+    }
+
+    private void open(Metainfo torrent, boolean complete) {
+        BitSet have = new BitSet();
+        have.set(0, complete ? torrent.pieces() : 0);
+        give(new TorrentInput.Opened(torrent, have));
+    }
+
+    private static Endpoint at(int peer) {
+        return Endpoint.parse("203.0.113." + peer + ":" + (7000 + peer));
+    }
+
+    private void link(int peer, Endpoint at, boolean dialed, boolean fast) {
+        give(new TorrentInput.Linked(peer, at, dialed, new WireHandshake(OURS, id(peer), fast, true, true)));
+    }
+
+    private void say(int peer, WireMessage message) {
+        give(new TorrentInput.Received(peer, message));
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowNs += SECOND;
+            give(new TorrentInput.Tick());
+        }
+    }
+
+    private <M extends WireMessage> List<M> said(int peer, Class<M> kind) {
+        return out.stream()
+                .filter(one -> one instanceof TorrentOutput.Send send
+                        && send.peer() == peer
+                        && kind.isInstance(send.message()))
+                .map(one -> kind.cast(((TorrentOutput.Send) one).message()))
+                .toList();
+    }
+
+    private <O extends TorrentOutput> List<O> outputs(Class<O> kind) {
+        return out.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** One who has everything and lets us in. */
+    private void seed(int peer, boolean fast) {
+        link(peer, at(peer), true, fast);
+        say(peer, new WireMessage.AllOrNone(true));
+        say(peer, new WireMessage.Choke(false));
+    }
+
+    private static WireMessage.Data data(Block block) {
+        return new WireMessage.Data(block.piece(), block.begin(), new byte[block.length()], 0);
+    }
+
+    // ---- blocks
+
+    @Test
+    void who_refuses_a_block_without_shutting_us_out_is_asked_again() {
+        open(torrent(8, false), false);
+        seed(1, true);
+        List<WireMessage.Request> first = said(1, WireMessage.Request.class);
+        first.forEach(asked -> say(1, new WireMessage.Reject(asked.block())));
+        out.clear();
+        pass(1);
+
+        assertThat(said(1, WireMessage.Request.class)).hasSameSizeAs(first);
+    }
+
+    @Test
+    void what_comes_after_it_was_given_up_is_taken_where_it_is_still_missing() {
+        open(torrent(8, false), false);
+        seed(1, false);
+        List<WireMessage.Request> asked = said(1, WireMessage.Request.class);
+        pass(22);
+        assertThat(said(1, WireMessage.Cancel.class)).hasSameSizeAs(asked);
+        out.clear();
+        asked.forEach(one -> say(1, data(one.block())));
+
+        assertThat(outputs(TorrentOutput.Write.class)).hasSameSizeAs(asked);
+        assertThat(outputs(TorrentOutput.Check.class)).hasSize(1);
+    }
+
+    @Test
+    void who_sends_what_nobody_asked_for_is_left() {
+        open(torrent(8, false), false);
+        seed(1, false);
+        for (int i = 0; i < 300 && outputs(TorrentOutput.Drop.class).isEmpty(); i++) {
+            say(1, data(new Block(7, 1, 16 << 10)));
+        }
+
+        assertThat(outputs(TorrentOutput.Drop.class)).hasSize(1);
+        assertThat(outputs(TorrentOutput.Write.class)).isEmpty();
+    }
+
+    // ---- turns
+
+    @Test
+    void who_has_everything_lets_each_in_for_half_a_minute_at_least() {
+        machine = machine(torrent(8, false));
+        open(torrent(8, false), true);
+        for (int peer = 1; peer <= 30; peer++) {
+            link(peer, at(peer), false, true);
+            say(peer, new WireMessage.AllOrNone(false));
+            say(peer, new WireMessage.Interest(true));
+        }
+        Set<Integer> open = new HashSet<>();
+        Map<Integer, Long> since = new TreeMap<>();
+        List<Long> turns = new ArrayList<>();
+        for (int second = 0; second < 240; second++) {
+            for (TorrentOutput.Send send : outputs(TorrentOutput.Send.class)) {
+                if (send.message() instanceof WireMessage.Choke(boolean choked)) {
+                    if (choked) {
+                        turns.add(nowNs - since.get(send.peer()));
+                    } else {
+                        since.put(send.peer(), nowNs);
+                        open.add(send.peer());
+                    }
+                }
+            }
+            out.clear();
+            pass(1);
+        }
+
+        assertThat(open).hasSize(30);
+        // One more is let in by luck, who may be next in turn at any time.
+        assertThat(turns).filteredOn(turn -> turn < 20 * SECOND).hasSizeLessThan(turns.size() / 5);
+    }
+
+    @Test
+    void what_may_be_given_away_in_a_second_is_shared_by_all_who_ask() {
+        machine = new TorrentMachine(
+                TorrentConfig.DEFAULT.uploading(200_000), torrent(8, false).infoHash(), OURS);
+        open(torrent(8, false), true);
+        for (int peer = 1; peer <= 4; peer++) {
+            link(peer, at(peer), false, true);
+            say(peer, new WireMessage.AllOrNone(false));
+            say(peer, new WireMessage.Interest(true));
+            for (int i = 0; i < 200; i++) {
+                say(peer, new WireMessage.Request(new Block(i % 8, 0, 16 << 10)));
+            }
+        }
+        Map<Integer, Integer> got = new TreeMap<>();
+        long until = nowNs + 20 * SECOND;
+        while (nowNs < until) {
+            out.clear();
+            nowNs = machine.deadlineNs();
+            give(new TorrentInput.Tick());
+            for (TorrentOutput.Serve one : outputs(TorrentOutput.Serve.class)) {
+                got.merge(one.peer(), one.block().length(), Integer::sum);
+                give(new TorrentInput.Served(one.peer(), one.block().length()));
+            }
+        }
+
+        assertThat(got).hasSize(4).allSatisfy((peer, bytes) -> assertThat(bytes).isBetween(800_000, 1_100_000));
+    }
+
+    // ---- connections
+
+    @Test
+    void two_who_have_everything_do_not_meet_twice() {
+        open(torrent(8, false), true);
+        give(new TorrentInput.Found(List.of(at(1), at(2)), false));
+        link(1, at(1), true, true);
+        say(1, new WireMessage.AllOrNone(true));
+        give(new TorrentInput.NotReached(at(2)));
+        assertThat(outputs(TorrentOutput.Drop.class)).hasSize(1);
+        out.clear();
+        pass(600);
+
+        assertThat(outputs(TorrentOutput.Dial.class))
+                .extracting(TorrentOutput.Dial::at)
+                .containsOnly(at(2));
+    }
+
+    @Test
+    void who_hangs_up_at_once_is_called_more_and_more_seldom() {
+        give(new TorrentInput.Found(List.of(at(1)), false));
+        int calls = 0;
+        for (int second = 0; second < 600; second++) {
+            boolean called = !outputs(TorrentOutput.Dial.class).isEmpty();
+            out.clear();
+            if (called) {
+                calls++;
+                link(calls, at(1), true, true);
+                give(new TorrentInput.Unlinked(calls));
+            }
+            pass(1);
+        }
+
+        assertThat(calls).isBetween(3, 6);
+    }
+
+    @Test
+    void others_hear_of_those_who_are_here_and_who_has_everything() {
+        open(torrent(8, false), false);
+        seed(1, true);
+        link(2, at(2), false, true);
+        say(
+                2,
+                new WireMessage.Extended(
+                        0, Bytes.wrap(Bencode.table(Map.of("m", Bencode.table(Map.of("ut_pex", Bencode.number(5))))))));
+        pass(61);
+        Bencoded told = said(2, WireMessage.Extended.class).stream()
+                .filter(one -> one.kind() == 5)
+                .map(one -> Bencoded.first(one.body().shared(), 100))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(PackedPeers.unpack(told.bytes("added"), true, 9)).containsExactly(at(1));
+        assertThat(told.bytes("added.f").hex()).isEqualTo("12");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7000, true", "6000, false"})
+    void of_two_connections_with_one_peer_that_of_the_lower_port_stays(int theirPort, boolean oursStays) {
+        Endpoint listening = Endpoint.parse("203.0.113.1:" + theirPort);
+        Endpoint from = Endpoint.parse("203.0.113.1:50123");
+        for (boolean oursFirst : new boolean[] {true, false}) {
+            machine = machine(torrent(8, false));
+            out.clear();
+            for (boolean ours : new boolean[] {oursFirst, !oursFirst}) {
+                give(new TorrentInput.Linked(
+                        ours ? 1 : 2, ours ? listening : from, ours, new WireHandshake(OURS, id(9), true, true, true)));
+            }
+
+            assertThat(outputs(TorrentOutput.Drop.class))
+                    .singleElement()
+                    .matches(drop -> drop.peer() == (oursStays ? 2 : 1));
+        }
+    }
+
+    @Test
+    void who_has_come_to_us_is_not_dialed_at_the_port_that_he_names() {
+        link(1, Endpoint.parse("203.0.113.1:50123"), false, true);
+        say(1, new WireMessage.Extended(0, Bytes.wrap(Bencode.table(Map.of("p", Bencode.number(7001))))));
+        give(new TorrentInput.Found(List.of(at(1), at(2)), false));
+        pass(100);
+
+        assertThat(outputs(TorrentOutput.Dial.class))
+                .extracting(TorrentOutput.Dial::at)
+                .containsOnly(at(2));
+        give(new TorrentInput.Unlinked(1));
+        pass(40);
+        assertThat(outputs(TorrentOutput.Dial.class))
+                .extracting(TorrentOutput.Dial::at)
+                .contains(at(1));
+    }
+
+    @Test
+    void peers_of_a_private_torrent_hear_nothing_of_the_distributed_table() {
+        machine = machine(torrent(8, true));
+        open(torrent(8, true), false);
+        link(1, at(1), true, true);
+        say(1, new WireMessage.DhtPort(5));
+        assertThat(said(1, WireMessage.DhtPort.class)).isEmpty();
+        assertThat(outputs(TorrentOutput.Notify.class)).isEmpty();
+
+        machine = machine(torrent(8, false));
+        link(1, at(1), true, true);
+        say(1, new WireMessage.DhtPort(5));
+        say(1, new WireMessage.DhtPort(6));
+        assertThat(said(1, WireMessage.DhtPort.class)).hasSize(1);
+        // Once, so that nobody makes us knock at all of his ports.
+        assertThat(outputs(TorrentOutput.Notify.class)).hasSize(1);
+    }
+
+    // ---- the torrent itself
+
+    private void offers(int peer, int bytes) {
+        link(peer, at(peer), true, true);
+        say(
+                peer,
+                new WireMessage.Extended(
+                        0,
+                        Bytes.wrap(Bencode.table(Map.of(
+                                "m", Bencode.table(Map.of("ut_metadata", Bencode.number(3))),
+                                "metadata_size", Bencode.number(bytes))))));
+    }
+
+    private long asked(int peer) {
+        return said(peer, WireMessage.Extended.class).stream()
+                .filter(one -> one.kind() == 3)
+                .count();
+    }
+
+    private static WireMessage answer(int type, byte[] data) {
+        return new WireMessage.Extended(
+                Extensions.METADATA,
+                Bytes.concat(
+                        Bytes.wrap(Bencode.table(Map.of("msg_type", Bencode.number(type), "piece", Bencode.number(0)))),
+                        Bytes.wrap(data)));
+    }
+
+    @Test
+    void three_who_keep_silent_do_not_hold_up_the_fourth_who_has_the_torrent() {
+        Metainfo torrent = torrent(8, false);
+        for (int peer = 1; peer <= 4; peer++) {
+            offers(peer, torrent.info().length());
+        }
+        assertThat(asked(4)).isZero();
+        pass(11);
+        assertThat(asked(4)).isOne();
+        say(4, answer(1, torrent.info().toArray()));
+
+        assertThat(outputs(TorrentOutput.Notify.class))
+                .extracting(TorrentOutput.Notify::event)
+                .contains(new TorrentEvent.Described(torrent));
+    }
+
+    @Test
+    void who_refuses_the_torrent_is_asked_again_after_a_minute() {
+        offers(1, 500);
+        say(1, answer(2, new byte[0]));
+        pass(58);
+        assertThat(asked(1)).isOne();
+        pass(3);
+        assertThat(asked(1)).isEqualTo(2);
+    }
+
+    @Test
+    void nobody_is_given_the_torrent_again_and_again() {
+        Metainfo torrent = torrent(8, false);
+        open(torrent, true);
+        offers(1, 0);
+        for (int i = 0; i < 100; i++) {
+            say(1, answer(0, new byte[0]));
+        }
+        Map<Long, Integer> kinds = new TreeMap<>();
+        said(1, WireMessage.Extended.class).stream()
+                .filter(one -> one.kind() == 3)
+                .forEach(one ->
+                        kinds.merge(Bencoded.first(one.body().shared(), 9).number("msg_type", 9), 1, Integer::sum));
+
+        assertThat(kinds).isEqualTo(Map.of(1L, 3, 2L, 97));
+    }
+
+    @Test
+    void a_torrent_whose_files_have_no_sum_is_useless_and_harms_nobody() {
+        byte[] file = Bencode.table(
+                Map.of("length", Bencode.number(Long.MAX_VALUE), "path", Bencode.list(List.of(Bencode.text("a")))));
+        byte[] other = Bencode.table(
+                Map.of("length", Bencode.number(Long.MAX_VALUE), "path", Bencode.list(List.of(Bencode.text("b")))));
+        byte[] info = Bencode.table(Map.of(
+                "name", Bencode.text("big"),
+                "piece length", Bencode.number(PIECE),
+                "pieces", Bencode.bytes(new byte[20]),
+                "files", Bencode.list(List.of(file, other))));
+        machine = new TorrentMachine(TorrentConfig.DEFAULT, Bytes.wrap(Hashes.sha1(info)), OURS);
+        offers(1, info.length);
+        say(1, answer(1, info));
+
+        assertThat(outputs(TorrentOutput.Notify.class))
+                .extracting(TorrentOutput.Notify::event)
+                .hasOnlyElementsOfType(TorrentEvent.Useless.class);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.starling.wormhole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CodeTest {
+    @Test
+    void words_are_those_of_the_pgp_list() {
+        Vectors.of("words")
+                .forEach(vector -> assertThat(Words.of(Vectors.bytes(vector.get("bytes"))))
+                        .isEqualTo(vector.get("words").asString()));
+    }
+
+    @Test
+    void what_is_typed_is_completed() {
+        Vectors.of("completions").forEach(vector -> {
+            List<String> found = Words.completions(
+                    vector.get("typed").asString(), vector.get("words").asInt());
+            assertThat(found).hasSize(vector.get("count").asInt());
+            int listed = vector.get("completions").size();
+            for (int i = 0; i < listed; i++) {
+                assertThat(found.get(i))
+                        .isEqualTo(vector.get("completions").get(i).asString());
+            }
+        });
+    }
+
+    @Test
+    void a_code_begins_with_a_number_and_has_no_spaces() {
+        Vectors.of("codes").forEach(vector -> {
+            String text = vector.get("code").asString();
+            assertThat(Code.isValid(text))
+                    .as(text)
+                    .isEqualTo(vector.get("valid").asBoolean());
+            if (Code.isValid(text)) {
+                assertThat(new Code(text).nameplate())
+                        .isEqualTo(vector.get("nameplate").asString());
+            }
+        });
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Code("crossover"))
+                .withMessageContaining("crossover");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7-crossover-clockwork, 7-crossover-clockwork",
+        "7 Crossover  clockwork, 7-crossover-clockwork",
+        "7–crossover–clockwork, 7-crossover-clockwork",
+        "7-CROSSOVER-CLOCKWORK, 7-crossover-clockwork",
+        "7_crossover_clockwork, 7-crossover-clockwork",
+        "7-My-Secret, 7-My-Secret"
+    })
+    void people_type_it_in_their_own_ways(String typed, String code) {
+        assertThat(Code.typed("  " + typed + "\n")).isEqualTo(new Code(code));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7-crossover-clokwork, 7-crossover-clockwork",
+        "7-crosover-clockwork, 7-crossover-clockwork",
+        "7-crossover-clockwork,",
+        "7-my-secret,",
+        "7-qqqqq-clockwork,"
+    })
+    void one_mistyped_word_is_noticed(String typed, String meant) {
+        assertThat(new Code(typed).meant().map(Code::text).orElse(null)).isEqualTo(meant);
+    }
+}
