@@ -13,7 +13,10 @@ module dev.starling.net {
     requires io.netty.resolver.dns;
     requires java.net.http;
     requires jdk.httpserver;
+    requires jdk.zipfs; // folders of magic-wormhole come as zip files, with modes
 
     exports dev.starling.net;
+    exports dev.starling.net.files;
+    exports dev.starling.net.page;
     exports dev.starling.net.web;
 }

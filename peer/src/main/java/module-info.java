@@ -13,6 +13,7 @@ module dev.starling.peer {
     exports dev.starling.peer.protocol;
     exports dev.starling.reach;
     exports dev.starling.topics;
+    exports dev.starling.transfer;
     exports dev.starling.peer.local to
             dev.starling.net,
             dev.starling.sim;

@@ -2,8 +2,11 @@ package dev.starling.net;
 
 import dev.starling.core.IpAddress;
 import dev.starling.net.tcp.InterfaceAddresses;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +35,23 @@ public final class HostAddresses {
         } catch (UnknownHostException e) {
             return List.of();
         }
+    }
+
+    /** What this machine is called, without its domain; empty where it has no name of its own. */
+    public static String ownName() {
+        String name;
+        try {
+            // The resolver may take seconds over the machine's own name.
+            name = Files.readString(Path.of("/proc/sys/kernel/hostname"));
+        } catch (IOException elsewhere) {
+            try {
+                name = InetAddress.getLocalHost().getHostName();
+            } catch (UnknownHostException nameless) {
+                name = "";
+            }
+        }
+        String first = name.strip().split("\\.", 2)[0];
+        return first.equals("localhost") || first.chars().allMatch(Character::isDigit) ? "" : first;
     }
 
     /** This machine's addresses without link-local ones, those that others can reach first, loopback last. */

@@ -7,6 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.quic.QuicTransport;
 import dev.starling.net.tcp.SocketLinks;
+import dev.starling.net.web.TextClient;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -15,7 +16,10 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.link.WebQuestion;
+import java.net.URI;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +89,13 @@ final class RealLinks implements LinkDriver {
     }
 
     @Override
+    public void prepare(Multiaddr address) {
+        if (QuicTransport.isQuic(address)) {
+            quic().prepare(address);
+        }
+    }
+
+    @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         return QuicTransport.isQuic(address) ? quic().listen(address, acceptor) : sockets.listen(address, acceptor);
     }
@@ -115,6 +126,12 @@ final class RealLinks implements LinkDriver {
     }
 
     @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(
+                (through, to, links, why) -> through.dialFromPort(port, to, links, why), address, connected, failure);
+    }
+
+    @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return begin(Transport::meet, address, connected, failure);
     }
@@ -127,6 +144,16 @@ final class RealLinks implements LinkDriver {
     @Override
     public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
         return sockets.resolve(address, answer);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return TextClient.open(server, handler);
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion question) {
+        return sockets.fetch(question);
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class RealWorld implements World {
     private volatile DnsSettings names = DnsSettings.DEFAULT;
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private volatile WebTlsOptions tls = WebTlsOptions.NONE;
+    private volatile Consumer<? super Peer> broken = any -> {};
     private volatile boolean closed;
     /** Where {@link #awaitClose} waits: longer than everybody else. */
     private final Waits ending = new Waits(() -> false);
@@ -120,6 +121,17 @@ public final class RealWorld implements World {
     /** Trusts the certificates of a PEM file beside the JVM's when it dials {@code /tls/ws}; before the first peer. */
     public RealWorld trust(Path certificates) {
         tls = tls.trusted(certificates);
+        return this;
+    }
+
+    /**
+     * Tells of each peer that broke an invariant and is therefore being closed, beside what is reported of it: all other
+     * failures leave the peer as it is.
+     *
+     * @param listener on any thread, must not block
+     */
+    public RealWorld whenBroken(Consumer<? super Peer> listener) {
+        broken = listener;
         return this;
     }
 
@@ -187,6 +199,7 @@ public final class RealWorld implements World {
                         + " is closed: it broke an invariant, which is a defect of Starling; please report it",
                 cause);
         host.closed("it broke an invariant: " + cause);
+        broken.accept(peer);
         // Not here: closing waits for the loop, and this is the loop.
         Thread.ofVirtual().name("starling-closing-" + peer.label()).start(peer::close);
     }

@@ -93,6 +93,15 @@ public final class StateFolder implements AutoCloseable {
         return state.identity();
     }
 
+    /**
+     * As {@link #identity()}, for whoever would rather not run than be another peer next time.
+     *
+     * @throws PeerException also where there is no stored key and a new one cannot be written
+     */
+    public Identity storedIdentity() {
+        return state.storedIdentity();
+    }
+
     /** The store for known peers and packets; one at a time. Its warnings go where this folder's go. */
     public PeerStore store() {
         return state.store(warnings);

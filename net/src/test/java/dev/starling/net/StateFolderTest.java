@@ -2,6 +2,7 @@ package dev.starling.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.core.Bytes;
@@ -217,6 +218,21 @@ class StateFolderTest {
             assertThat(warnings).hasSize(2);
         }
         assertThat(warnings).hasSize(2);
+    }
+
+    @Test
+    void who_wants_to_stay_the_same_peer_is_refused_where_no_key_can_be_kept() throws Exception {
+        Path file = Files.writeString(temp.resolve("file"), "not a folder");
+        try (StateFolder folder = StateFolder.open(file.resolve("alice"), warnings::add)) {
+            assertThatThrownBy(folder::storedIdentity)
+                    .isInstanceOf(PeerException.class)
+                    .hasMessageContaining("cannot store a secret key in " + file.resolve("alice"))
+                    .hasMessageContaining("use a folder elsewhere");
+        }
+        try (StateFolder folder = open()) {
+            assertThat(folder.storedIdentity()).isEqualTo(folder.identity());
+        }
+        assertThat(warnings).isEmpty();
     }
 
     @Test

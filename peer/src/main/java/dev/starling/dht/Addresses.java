@@ -8,9 +8,22 @@ import java.util.Optional;
 
 /** Which addresses of others a network is for. */
 record Addresses(boolean privateToo) {
+    private static final Multiaddr HERE = Multiaddr.parse("/ip4/127.0.0.1/tcp/4001");
+    private static final Multiaddr ANYWHERE = Multiaddr.parse("/p2p-circuit");
+
     /** Whether others may be sent there, and we by others. */
     boolean mayBeDialed(Multiaddr address) {
-        return PeerBook.acceptable(address, privateToo ? Optional.of(IpAddress.LOOPBACK) : PeerBook.ANYBODY);
+        return PeerBook.acceptable(address, teller());
+    }
+
+    /** Who might have told of an address, as far as it decides on where that may lead. */
+    Optional<IpAddress> teller() {
+        return privateToo ? Optional.of(IpAddress.LOOPBACK) : PeerBook.ANYBODY;
+    }
+
+    /** Where those are seen whom our addresses have to be of use to. */
+    Multiaddr audience() {
+        return privateToo ? HERE : ANYWHERE;
     }
 
     /** In a home or on one machine everybody has the same network; elsewhere nobody has many. */

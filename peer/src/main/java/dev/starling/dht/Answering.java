@@ -26,16 +26,18 @@ final class Answering implements HostProtocol {
     private final ProtocolHost host;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
+    private final Said said;
     /** Streams whose question is being answered. On the home loop. */
     private final Map<Long, Served> waiting = new HashMap<>();
 
     private long next;
 
     /** @param machine on the home loop */
-    Answering(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine) {
+    Answering(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, Said said) {
         this.host = host;
         this.protocols = protocols;
         this.machine = machine;
+        this.said = said;
     }
 
     @Override
@@ -121,7 +123,7 @@ final class Answering implements HostProtocol {
         void say(KadMessage answer) {
             OpenedStream present = stream;
             if (present != null) {
-                present.write(KadStream.framed(answer));
+                present.write(said.message(KadStream.framed(answer)));
             }
             settled();
         }

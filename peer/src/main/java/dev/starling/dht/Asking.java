@@ -8,6 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,24 +22,28 @@ final class Asking {
     private final ProtocolHost host;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
+    private final Said said;
 
     /** @param machine on the home loop */
-    Asking(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine) {
+    Asking(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, Said said) {
         this.host = host;
         this.protocols = protocols;
         this.machine = machine;
+        this.said = said;
     }
 
     void ask(long number, KadPeer to, KadMessage question) {
         host.connect(to.id(), to.addresses(), CONNECT_WITHIN, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
+                ByteBuffer framed = said.message(KadStream.framed(question));
                 connection
                         .loop()
                         .execute(() -> connection.open(
                                 protocols,
                                 new StreamUse<>(
-                                        KadStream.asking(question), new Answer(number, connection, question.type()))));
+                                        KadStream.asking(question.type(), framed),
+                                        new Answer(number, connection, question.type()))));
             }
 
             @Override

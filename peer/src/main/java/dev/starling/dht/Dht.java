@@ -12,6 +12,7 @@ import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.topics.Discovery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,6 +124,14 @@ public final class Dht {
         return membership.begin(new KadWish.FindProviders(key, enough), KadNews.Done::peers);
     }
 
+    /**
+     * A way to find others who want the same, such as those in a topic: {@code Gossip.on(peer).discovery(dht.discovery())}. Each provides
+     * the hash of the name that they have in common.
+     */
+    public Discovery discovery() {
+        return new ProvidersOfName(membership);
+    }
+
     // ---- values
 
     /**
@@ -202,6 +211,14 @@ public final class Dht {
     /** As it was a moment ago. */
     public Status status() {
         return membership.status();
+    }
+
+    /** What this peer has said to other members so far: questions and answers. */
+    public record Traffic(long messages, long bytes) {}
+
+    /** Up to now. */
+    public Traffic traffic() {
+        return membership.traffic();
     }
 
     /** Waits until others can be told where this peer is reached; false when the time is over first. */

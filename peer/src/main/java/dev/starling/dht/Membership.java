@@ -12,6 +12,7 @@ import dev.starling.kad.KadMachine;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.KadOutput;
 import dev.starling.kad.KadWish;
+import dev.starling.kad.Left;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.Connection.Identified;
@@ -58,6 +59,7 @@ final class Membership implements HostProtocol {
     private final DhtOptions options;
     private final Addresses rule;
     private final KadMachine machine;
+    private final Said said = new Said();
     private final Asking asking;
     private final Answering answering;
     private final LoopEnv<KadOutput> env;
@@ -67,7 +69,7 @@ final class Membership implements HostProtocol {
     private final Map<Long, Consumer<KadNews>> quests = new HashMap<>();
     private final List<Early> early = new ArrayList<>();
     private final Map<Pending<Boolean>, BooleanSupplier> awaited = new LinkedHashMap<>();
-    private List<Multiaddr> addresses = List.of();
+    private volatile List<Multiaddr> addresses = List.of();
     private final List<PeerSearch> searches = new ArrayList<>();
     private final LinkLoop.Timer hope;
     private @Nullable Subscription serving;
@@ -83,8 +85,8 @@ final class Membership implements HostProtocol {
         rule = new Addresses(options.withPrivateAddresses());
         machine = new KadMachine(
                 host.identity().peerId(), options.config(), options.validators(), rule::mayBeDialed, rule::isCounted);
-        asking = new Asking(host, options.protocols(), this::give);
-        answering = new Answering(host, options.protocols(), this::give);
+        asking = new Asking(host, options.protocols(), this::give, said);
+        answering = new Answering(host, options.protocols(), this::give, said);
         LinkLoop home = host.home();
         env = new LoopEnv<>(home, this::out);
         timer = home.timer(() -> give(new KadInput.Tick()));
@@ -136,6 +138,7 @@ final class Membership implements HostProtocol {
                     teller.accept(news);
                 }
             }
+            case KadOutput.Keep(Left left) -> LeftHere.write(left).forEach(shelf::add);
             case KadOutput.Count(String name) -> host.count(name);
         }
     }
@@ -148,6 +151,26 @@ final class Membership implements HostProtocol {
 
     Dht.Status status() {
         return status;
+    }
+
+    Dht.Traffic traffic() {
+        return said.traffic();
+    }
+
+    /** Where others are told that this host is reached. From any thread. */
+    List<Multiaddr> addresses() {
+        return addresses;
+    }
+
+    /** For how long they are told so. */
+    long addressesToldNs() {
+        return options.config().store().addressesNs();
+    }
+
+    /** Somebody whom the network has named may be dialed. */
+    void learned(KadPeer peer) {
+        host.book(book -> book.learned(
+                peer.id(), peer.addresses(), rule.teller(), host.home().nowNs()));
     }
 
     boolean awaitMembers(int count, Duration timeout) {
@@ -174,7 +197,11 @@ final class Membership implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         List<KadPeer> known = KnownMembers.read(shelf.whole());
+        List<Left> left = LeftHere.read(shelf.records());
         look();
+        if (!left.isEmpty()) {
+            give(new KadInput.Kept(left));
+        }
         if (!known.isEmpty()) {
             give(new KadInput.Known(known));
         }
@@ -249,10 +276,9 @@ final class Membership implements HostProtocol {
 
     /** Where others reach us, and whether they can. */
     private void reached() {
-        addresses = (options.withPrivateAddresses()
-                        ? host.addresses()
-                        : host.addressesFor(Multiaddr.parse("/p2p-circuit")))
-                .stream().filter(rule::mayBeDialed).toList();
+        addresses = host.addressesFor(rule.audience()).stream()
+                .filter(rule::mayBeDialed)
+                .toList();
         give(new KadInput.Reached(addresses));
         boolean direct = addresses.stream().anyMatch(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT));
         boolean serves = switch (options.mode()) {

@@ -6,10 +6,14 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
+import dev.starling.topics.RendezvousPoint;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The documents that a peer has open. Safe to use from any thread. */
 public final class Documents {
@@ -50,12 +54,24 @@ public final class Documents {
         Open made = new Open(Chance.of(host));
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
+        peer.handle(GlimpseStreams.PROTOCOL, documents::answerGlimpses);
         host.add(made);
+        meetingPoint(host);
         return documents;
     }
 
+    /** Those who know us find each other here, so that they stay together when we are gone. */
+    private static void meetingPoint(ProtocolHost host) {
+        try {
+            host.add(new RendezvousPoint(RendezvousLimits.DEFAULT));
+        } catch (PeerException served) {
+            // This peer is one already.
+        }
+    }
+
     /**
-     * Opens a document: as it was here when the peer has a store, and soon as the others have it.
+     * Opens a document: as it was here when the peer has a store, and soon as the others have it. Opened again it is the same, until it was
+     * closed as often.
      *
      * @param name which one
      * @param secret who knows it reads and writes; others who carry its changes see neither name nor content
@@ -63,17 +79,19 @@ public final class Documents {
     public OpenDocument open(String name, String secret) {
         Room room = Room.of(name, secret);
         Gossip gossip = Gossip.on(peer);
-        return open.documents.computeIfAbsent(
+        return open.documents.compute(
                 room.id(),
-                id -> new OpenDocument(peer, host, gossip, open.chance, room, () -> open.documents.remove(id)));
+                (id, present) -> (present != null
+                                ? present
+                                : new OpenDocument(
+                                        peer, host, gossip, open.chance, room, () -> open.documents.remove(id)))
+                        .held());
     }
 
     /** Somebody wants to compare a document. */
     private void answer(Stream stream) {
-        stream.timeout(OpenDocument.PATIENCE);
-        OpenDocument document = open.documents.get(Bytes.wrap(stream.readExactly(Room.ID_BYTES)));
+        OpenDocument document = asked(stream);
         if (document == null) {
-            stream.reset();
             return;
         }
         try {
@@ -82,5 +100,22 @@ public final class Documents {
             // Whoever asked asks again, or somebody else.
             host.count("documents-not-compared");
         }
+    }
+
+    private void answerGlimpses(Stream stream) {
+        OpenDocument document = asked(stream);
+        if (document != null) {
+            stream.timeout(Duration.ZERO);
+            document.answerGlimpses(stream);
+        }
+    }
+
+    private @Nullable OpenDocument asked(Stream stream) {
+        stream.timeout(OpenDocument.PATIENCE);
+        OpenDocument document = open.documents.get(Bytes.wrap(stream.readExactly(Room.ID_BYTES)));
+        if (document == null) {
+            stream.reset();
+        }
+        return document;
     }
 }

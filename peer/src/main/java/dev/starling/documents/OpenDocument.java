@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.document.Document;
 import dev.starling.document.wire.MalformedUpdate;
@@ -12,6 +13,9 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.rooms.RoomConfig;
+import dev.starling.rooms.RoomInput;
+import dev.starling.rooms.RoomMachine;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document that is open on a peer. Edits leave at once to all who have it open, too; what somebody has missed he gets from any neighbour.
@@ -46,7 +51,12 @@ public final class OpenDocument implements AutoCloseable {
     private static final int SHELF_CHARS = 28;
     private static final byte UPDATE = 0;
     private static final byte NEWS = 1;
-    private static final String OTHERS = "others";
+    private static final byte PRESENCE = 2;
+
+    /** Whose changes come from other peers, and are not told to them again. */
+    private enum Origin {
+        OTHERS
+    }
 
     private final Peer peer;
     private final ProtocolHost host;
@@ -69,6 +79,9 @@ public final class OpenDocument implements AutoCloseable {
     private boolean caughtUp;
     private long compareNs;
     private boolean over;
+    private int opened;
+    private @Nullable Presence presence;
+    private final GlimpseStreams glimpses;
 
     OpenDocument(Peer peer, ProtocolHost host, Gossip gossip, Chance random, Room room, Runnable closed) {
         this.peer = peer;
@@ -77,8 +90,9 @@ public final class OpenDocument implements AutoCloseable {
         this.closed = closed;
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
+        glimpses = new GlimpseStreams(peer, host, room, random, this::give);
         kept = new Kept(host.shelf("doc-" + room.id().hex().substring(0, SHELF_CHARS)), document, host::count);
-        document.onUpdate((update, origin) -> changed(update, origin != null));
+        document.onUpdate(this::changed);
         changes = host.inbox(
                 "changes of " + room.name(),
                 (Boolean byOthers) -> observers.forEach(observer -> observer.accept(byOthers)),
@@ -138,25 +152,59 @@ public final class OpenDocument implements AutoCloseable {
         return done.await(timeout).orElse(false);
     }
 
+    /**
+     * Who has it open, here, at other peers and in browsers, and what they show of themselves. Others who have called this are seen from
+     * then on.
+     */
+    public Presence presence() {
+        return presence(RoomConfig.DEFAULT);
+    }
+
+    /** With these limits, where nobody has asked before. */
+    Presence presence(RoomConfig config) {
+        synchronized (lock) {
+            Presence present = presence;
+            if (present == null) {
+                present = new Presence(
+                        new RoomMachine(document, config),
+                        lock,
+                        host,
+                        room.name(),
+                        random,
+                        (word, left) -> publish(PRESENCE, word.shared(), left),
+                        glimpses::tell);
+                presence = present;
+            }
+            return present;
+        }
+    }
+
     // ---- what leaves and comes
 
     /** Under the lock: a change of ours, or of others. */
-    private void changed(byte[] update, boolean byOthers) {
+    private void changed(byte[] update, @Nullable Object origin) {
         kept.changed(update);
-        if (!byOthers) {
+        if (origin != Origin.OTHERS) {
             publish(update);
         }
-        changes.put(byOthers);
+        changes.put(origin != null);
+        if (presence != null) {
+            presence.settleSoon();
+        }
     }
 
     private void publish(byte[] update) {
         boolean fits = update.length < MESSAGE_BYTES_MAX;
-        ByteBuffer message = ByteBuffer.allocate(1 + (fits ? update.length : 0)).put(fits ? UPDATE : NEWS);
-        if (fits) {
-            message.put(update);
-        }
+        publish(fits ? UPDATE : NEWS, fits ? update : new byte[0], () -> {});
+    }
+
+    private void publish(byte kind, byte[] content, Runnable left) {
         if (!over) {
-            topic.publish(room.sealed(message.array(), random));
+            byte[] message = ByteBuffer.allocate(1 + content.length)
+                    .put(kind)
+                    .put(content)
+                    .array();
+            topic.publish(room.sealed(message, random)).toCompletionStage().whenComplete((sent, failure) -> left.run());
         }
     }
 
@@ -164,10 +212,25 @@ public final class OpenDocument implements AutoCloseable {
         byte[] opened = room.opened(message.content().shared()).orElse(null);
         if (opened == null || opened.length == 0) {
             host.count("documents-unreadable");
-        } else if (opened[0] == NEWS) {
-            comparing.put(() -> compare(message.via()));
-        } else {
-            apply(Arrays.copyOfRange(opened, 1, opened.length));
+            return;
+        }
+        byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
+        switch (opened[0]) {
+            case UPDATE -> apply(content);
+            case NEWS -> comparing.put(() -> compare(message.via()));
+            case PRESENCE -> give(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
+            default -> host.count("documents-unreadable");
+        }
+    }
+
+    /** Where nobody has asked who is here, nobody is told. */
+    private void give(RoomInput input) {
+        Presence present;
+        synchronized (lock) {
+            present = presence;
+        }
+        if (present != null) {
+            present.give(input);
         }
     }
 
@@ -176,7 +239,7 @@ public final class OpenDocument implements AutoCloseable {
         synchronized (lock) {
             byte[] before = document.stateVector();
             try {
-                document.apply(update, OTHERS);
+                document.apply(update, Origin.OTHERS);
             } catch (MalformedUpdate wrong) {
                 host.count("documents-malformed");
             }
@@ -193,6 +256,10 @@ public final class OpenDocument implements AutoCloseable {
         synchronized (lock) {
             if (over) {
                 return;
+            }
+            if (presence != null) {
+                presence.time(now);
+                glimpses.look(neighbours, now);
             }
             compared.retainAll(neighbours);
             for (PeerId neighbour : neighbours) {
@@ -228,6 +295,19 @@ public final class OpenDocument implements AutoCloseable {
                 compared.remove(neighbour);
             }
             return false;
+        }
+    }
+
+    /** Somebody wants to see where those point who are here. */
+    void answerGlimpses(Stream stream) {
+        boolean shown;
+        synchronized (lock) {
+            shown = presence != null;
+        }
+        if (shown) {
+            glimpses.answer(stream);
+        } else {
+            stream.reset();
         }
     }
 
@@ -274,11 +354,27 @@ public final class OpenDocument implements AutoCloseable {
 
     // ---- the end
 
-    /** Others keep it; what was written here and nobody has got goes with us, unless the peer has a store. */
+    /** Somebody more has opened it, and will close it. */
+    OpenDocument held() {
+        synchronized (lock) {
+            opened++;
+        }
+        return this;
+    }
+
+    /**
+     * To be called as often as it was opened. Others keep it; what was written here and nobody has got goes with us, unless the peer has a
+     * store.
+     */
     @Override
     public void close() {
+        synchronized (lock) {
+            if (--opened > 0) {
+                return;
+            }
+        }
+        closed.run();
         if (left()) {
-            closed.run();
             messages.close();
             topic.close();
             host.home().execute(() -> timer.at(Env.NEVER));
@@ -291,11 +387,15 @@ public final class OpenDocument implements AutoCloseable {
             if (over) {
                 return false;
             }
+            if (presence != null) {
+                presence.close();
+            }
             over = true;
             kept.settle();
         }
         changes.close();
         comparing.close();
+        glimpses.close();
         return true;
     }
 }

@@ -6,6 +6,7 @@ import dev.starling.identity.PasswordSeal;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What those who share a document have in common. Everything is made from name and secret: the key, and the id by which they find each
@@ -14,7 +15,21 @@ import java.util.random.RandomGenerator;
 record Room(String name, Bytes id, PasswordSeal seal) {
     static final int ID_BYTES = 32;
 
+    /** Keys are slow to make, and all peers of a simulation open the same document. */
+    private record Last(String name, String secret, Room room) {}
+
+    private static volatile @Nullable Last last;
+
     static Room of(String name, String secret) {
+        Last known = last;
+        if (known == null || !known.name.equals(name) || !known.secret.equals(secret)) {
+            known = new Last(name, secret, made(name, secret));
+            last = known;
+        }
+        return known.room;
+    }
+
+    private static Room made(String name, String secret) {
         PasswordSeal seal = new PasswordSeal(secret, "starling document\n" + name);
         Bytes id = Bytes.wrap(
                 Hashes.hmacSha256(seal.key().shared(), Bytes.utf8("room").shared()));

@@ -89,11 +89,15 @@ public final class Addresses {
         try {
             String bare = tidy(address);
             Matcher plain = HOST_PORT.matcher(bare);
+            if (!bare.isEmpty() && !bare.contains("/") && !bare.contains(":")) {
+                throw new IllegalArgumentException("it has no port");
+            }
             Multiaddr parsed = plain.matches() ? tcp(plain.group(1), plain.group(2)) : Multiaddr.parse(bare);
             if (ways(parsed)) {
                 return parsed;
             }
-            throw new IllegalArgumentException("not an address of a byte stream");
+            throw new IllegalArgumentException(
+                    placeOnly(parsed) ? "it has no port" : "not an address of a byte stream");
         } catch (IllegalArgumentException e) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
@@ -101,6 +105,14 @@ public final class Addresses {
                             + "; expected e.g. /ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…",
                     e);
         }
+    }
+
+    /** Whether it names a host and nothing on it. */
+    private static boolean placeOnly(Multiaddr address) {
+        return address.components().stream().map(Component::protocol).allMatch(protocol -> switch (protocol) {
+            case IP4, IP6, IP6ZONE, DNS, DNS4, DNS6 -> true;
+            default -> false;
+        });
     }
 
     private static Multiaddr tcp(String host, String port) {

@@ -70,7 +70,10 @@ public interface Peer extends AutoCloseable {
         return identity().peerId();
     }
 
-    /** Where others can connect by libp2p, each with the peer id; empty where this peer does not listen. */
+    /**
+     * Where others can connect by libp2p, each with the peer id; empty where this peer does not listen for that. Where it listens for the
+     * Stream Relay Protocol is {@link #localEndpoint()}.
+     */
     List<Multiaddr> addresses();
 
     /**

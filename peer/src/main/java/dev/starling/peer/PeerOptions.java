@@ -16,6 +16,7 @@ import dev.starling.swarm.SwarmConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** What can be set when a peer is opened. Every option has a default that works offline on loopback. */
 public final class PeerOptions {
     private String listen = "/ip4/127.0.0.1/udp/0";
+    private boolean listensForDatagrams;
     private final List<Endpoint> bootstrap = new ArrayList<>();
     private final List<Multiaddr> streamBootstrap = new ArrayList<>();
     private int bootstrapBelow = 4;
@@ -56,13 +58,15 @@ public final class PeerOptions {
 
     /**
      * Where to listen; port 0 for any. {@code /ip4/0.0.0.0/udp/0}, or {@code HOST:PORT}, is the one main socket of the
-     * Stream Relay Protocol; {@code /ip4/0.0.0.0/tcp/4001} and {@code …/tcp/4002/ws} are libp2p's, as many as wanted.
+     * Stream Relay Protocol; {@code /ip4/0.0.0.0/tcp/4001} and {@code …/tcp/4002/ws} are libp2p's, as many as wanted. Of a peer
+     * without that protocol {@code HOST:PORT} is libp2p's, too, over TCP.
      */
     public PeerOptions listen(String address) {
         if (Addresses.isOfHost(address)) {
             streamListen.add(Addresses.stream(address));
         } else {
             listen = address;
+            listensForDatagrams = true;
         }
         return this;
     }
@@ -89,8 +93,8 @@ public final class PeerOptions {
     }
 
     /**
-     * Whether a peer in a home asks the router there to let strangers in to the ports on which it listens for libp2p (PCP, NAT-PMP
-     * or UPnP). What is mapped is told to others, and taken back when the peer is closed. Off unless set: it changes what the
+     * Whether a peer in a home asks the router there to let strangers in to the ports on which it listens (PCP, NAT-PMP or
+     * UPnP), that of the Stream Relay Protocol among them. What is mapped is told to others, and taken back when the peer is closed. Off unless set: it changes what the
      * router does. A peer that listens on loopback only asks for nothing.
      */
     public PeerOptions mapPorts(boolean value) {
@@ -299,7 +303,20 @@ public final class PeerOptions {
 
     /** Where to listen for libp2p connections. */
     public List<Multiaddr> streamAddresses() {
-        return List.copyOf(streamListen);
+        List<Multiaddr> all = new ArrayList<>(streamListen);
+        if (!withSrp && listensForDatagrams && !isMultiaddr(listen)) {
+            all.add(Addresses.stream(listen));
+        }
+        return List.copyOf(all);
+    }
+
+    /** An address of the Stream Relay Protocol that is of no use, as the peer does not speak it. */
+    public Optional<String> unusedAddress() {
+        return !withSrp && listensForDatagrams && isMultiaddr(listen) ? Optional.of(listen) : Optional.empty();
+    }
+
+    private static boolean isMultiaddr(String address) {
+        return address.strip().startsWith("/");
     }
 
     /** What others are told of beside {@link #streamAddresses}. */

@@ -83,7 +83,8 @@ public final class Pending<T> {
 
     /**
      * The same result for code that composes stages. What depends on it without {@code Async} runs on the thread that resolves this,
-     * and must not block; to complete the stage does nothing here.
+     * and must not block; to complete the stage does nothing here. Nor does blocking on it, as by {@code CompletableFuture.get}, let
+     * time pass in the simulated world, where it would wait for ever: {@link #await} does.
      */
     public CompletionStage<T> toCompletionStage() {
         CompletableFuture<T> stage = new CompletableFuture<>();

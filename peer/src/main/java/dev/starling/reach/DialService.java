@@ -9,6 +9,7 @@ import dev.starling.autonat.FirstVersion;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostConnection;
@@ -20,10 +21,13 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.tables.RateTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DialService implements HostProtocol {
     private static final Duration DIAL_WITHIN = Duration.ofSeconds(10);
+    /** By version 1, one after another: who asks waits 30 s. */
+    private static final int DIALS_MAX = 4;
+
+    private static final Duration EACH_WITHIN = Duration.ofSeconds(5);
     private static final long MINUTE_NS = 60_000_000_000L;
     private static final int OF_PEER = 12;
     private static final int OF_ALL = 60;
@@ -164,6 +172,29 @@ final class DialService implements HostProtocol {
                 FirstVersion.answering(connection.remote()), new Question(connection, refuses(connection)));
     }
 
+    /**
+     * Where a stranger would look for the asker: at what it names of the address where it is seen, there itself, and there at the ports of its
+     * other addresses. At home it may know none but private ones, and wants to hear that nobody gets in.
+     */
+    static List<Multiaddr> meant(Multiaddr seen, List<Multiaddr> told) {
+        Optional<IpAddress> at = ip(seen);
+        if (at.isEmpty()) {
+            return List.of();
+        }
+        Set<Multiaddr> all = new LinkedHashSet<>();
+        told.stream().filter(address -> ip(address).equals(at)).forEach(all::add);
+        all.add(seen);
+        for (Multiaddr address : told) {
+            if (!address.has(MultiaddrProtocol.P2P_CIRCUIT)
+                    && ip(address).filter(ip -> ip.v4() == at.get().v4()).isPresent()) {
+                List<Multiaddr.Component> there = new ArrayList<>(address.components());
+                there.set(0, seen.components().getFirst());
+                all.add(Multiaddr.of(there));
+            }
+        }
+        return List.copyOf(all);
+    }
+
     /** Addresses are tried one after another; only those where the asker is seen. */
     private final class Question implements StreamUse.Result<List<Multiaddr>> {
         private final HostConnection connection;
@@ -182,12 +213,10 @@ final class DialService implements HostProtocol {
 
         @Override
         public void ready(List<Multiaddr> addresses) {
-            Optional<IpAddress> seen = ip(connection.remoteAddress());
-            Deque<Multiaddr> left = new ArrayDeque<>(addresses.stream()
-                    .filter(address ->
-                            !refused && mayBeDialed(address) && ip(address).equals(seen))
+            Deque<Multiaddr> left = new ArrayDeque<>(meant(connection.remoteAddress(), addresses).stream()
+                    .filter(address -> !refused && mayBeDialed(address))
                     .filter(host()::dials)
-                    .limit(2)
+                    .limit(DIALS_MAX)
                     .toList());
             if (left.isEmpty()) {
                 answer(new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty()));
@@ -202,7 +231,7 @@ final class DialService implements HostProtocol {
                 answer(new DialVerdict(DialVerdict.Outcome.UNREACHABLE, Optional.empty()));
                 return;
             }
-            host().tryOut(connection.remote(), address, DIAL_WITHIN, new ProtocolHost.Answer() {
+            host().tryOut(connection.remote(), address, EACH_WITHIN, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
                     made.close();

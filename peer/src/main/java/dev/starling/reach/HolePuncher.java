@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,8 @@ final class HolePuncher implements HostProtocol {
     private volatile @Nullable ProtocolHost host;
     /** Peers with whom it is being tried. */
     private final Set<PeerId> trying = new HashSet<>();
+
+    private final Again again = new Again(/* soon= */ false);
     /** Those that we are dialing because they have asked us to: each once at a time. From any thread. */
     private final Set<PeerId> answering = ConcurrentHashMap.newKeySet();
 
@@ -76,7 +79,7 @@ final class HolePuncher implements HostProtocol {
     /** Where others may find us: what we know, and what a single one has seen. */
     private List<Multiaddr> own() {
         List<Multiaddr> all = new ArrayList<>(seen.by(1));
-        host().addressesFor(RelayClient.ANYWHERE).stream()
+        Stream.concat(host().addressesFor(RelayClient.ANYWHERE).stream(), seen.guessed().stream())
                 .filter(SeenAddresses::isPublic)
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
@@ -96,7 +99,7 @@ final class HolePuncher implements HostProtocol {
             public void ready(PunchPlan plan) {
                 List<Multiaddr> to = worthDialing(plan.addresses());
                 if (welcome && !to.isEmpty() && answering.add(peer)) {
-                    host().home().execute(() -> paths.meets(peer, true));
+                    host().home().execute(() -> paths.meets(peer, /* sprayed= */ false));
                     host().connectDirectly(peer, to, true, PUNCHED_WITHIN, new Told(peer));
                 }
             }
@@ -109,7 +112,7 @@ final class HolePuncher implements HostProtocol {
     }
 
     /** A stranger's word leads to public addresses only, to no services of machines, and to one place of each family. */
-    private static List<Multiaddr> worthDialing(List<Multiaddr> told) {
+    static List<Multiaddr> worthDialing(List<Multiaddr> told) {
         Map<Boolean, IpAddress> places = new HashMap<>();
         return told.stream()
                 .filter(SeenAddresses::isPublic)
@@ -134,14 +137,14 @@ final class HolePuncher implements HostProtocol {
         @Override
         public void connected(HostConnection connection) {
             answering.remove(peer);
-            paths.met(peer);
+            paths.met(connection, /* sprayed= */ false);
             host().count("punch-dialed");
         }
 
         @Override
         public void failed(PeerException why) {
             answering.remove(peer);
-            paths.meets(peer, false);
+            paths.meetsNot(peer);
             host().count("punch-dialed-failed");
         }
     }
@@ -155,7 +158,7 @@ final class HolePuncher implements HostProtocol {
             return;
         }
         List<Multiaddr> open = worthDialing(said.message().listenAddresses());
-        if (open.isEmpty()) {
+        if (open.isEmpty() || done(connection)) {
             punch(connection, 1);
             return;
         }
@@ -183,16 +186,18 @@ final class HolePuncher implements HostProtocol {
     }
 
     private boolean done(HostConnection connection) {
-        return !connection.isOpen()
-                || host().connections().stream()
-                        .anyMatch(one -> one.remote().equals(connection.remote()) && !one.relayed() && one.isOpen());
+        return !connection.isOpen() || LostWays.isDirect(host(), connection.remote());
     }
 
     private void punch(HostConnection connection, int attempt) {
         if (attempt > ATTEMPTS || done(connection) || !connection.speaks(PunchTalk.PROTOCOL)) {
-            // Until the peer has gone: each push of its identify would begin anew.
-            paths.meets(connection.remote(), false);
+            // Each push of its identify would begin anew, so it counts as being tried until the peer has gone.
+            paths.meetsNot(connection.remote());
             host().count(done(connection) ? "punch-done" : "punch-given-up");
+            if (attempt > ATTEMPTS && !done(connection)) {
+                LinkLoop home = host().home();
+                home.timer(() -> punch(connection, 1)).at(home.nowNs() + again.failed(connection.remote()));
+            }
             return;
         }
         PunchTalk talk = PunchTalk.starting(own());
@@ -223,7 +228,7 @@ final class HolePuncher implements HostProtocol {
         }
 
         private void meet(List<Multiaddr> addresses) {
-            paths.meets(connection.remote(), true);
+            paths.meets(connection.remote(), /* sprayed= */ false);
             List<Dialing> dials = new ArrayList<>();
             for (Multiaddr address : addresses) {
                 dials.add(host().meet(address, (code, reason) -> host().count("punch-" + code)));
@@ -250,5 +255,6 @@ final class HolePuncher implements HostProtocol {
     @Override
     public void disconnected(PeerId peer) {
         trying.remove(peer);
+        again.forget(peer);
     }
 }

@@ -13,10 +13,12 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,7 @@ final class MappedPorts implements HostProtocol {
 
     private final Map<Door, Endpoint> outer = new LinkedHashMap<>();
     private List<Multiaddr> told = List.of();
+    private final Map<DatagramDoor, Endpoint> toldBeside = new HashMap<>();
     /** Of the last failure, so that people read of it once. */
     private String failure = "";
 
@@ -153,6 +156,12 @@ final class MappedPorts implements HostProtocol {
                 all.computeIfAbsent(door, none -> new ArrayList<>()).add(address);
             }
         }
+        for (DatagramDoor beside : host().doors()) {
+            Endpoint at = beside.local();
+            if (at.ip().isAny() || at.ip().equals(self)) {
+                all.computeIfAbsent(new Door(Door.Kind.UDP, at.port()), none -> new ArrayList<>());
+            }
+        }
         return all;
     }
 
@@ -181,7 +190,11 @@ final class MappedPorts implements HostProtocol {
                 if (!wanted.containsKey(door)) {
                     return;
                 }
-                if (at.equals(outer.put(door, at))) {
+                Endpoint before = outer.put(door, at);
+                if (before != null && !before.ip().equals(at.ip())) {
+                    host().joined(LostWays.class).ifPresent(LostWays::moved);
+                }
+                if (at.equals(before)) {
                     host().count("mapping-renewed");
                 } else {
                     host().count("mapped-by-" + way);
@@ -239,6 +252,16 @@ final class MappedPorts implements HostProtocol {
         if (!now.equals(told)) {
             told = now;
             host().reachedAt(WAY, now);
+        }
+        ProtocolHost present = host;
+        for (DatagramDoor beside : present == null ? List.<DatagramDoor>of() : present.doors()) {
+            Optional<Endpoint> at = Optional.ofNullable(
+                            outer.get(new Door(Door.Kind.UDP, beside.local().port())))
+                    .filter(endpoint -> SeenAddresses.isPublic(Multiaddr.of(endpoint, "udp")));
+            if (!at.equals(Optional.ofNullable(toldBeside.get(beside)))) {
+                at.ifPresentOrElse(endpoint -> toldBeside.put(beside, endpoint), () -> toldBeside.remove(beside));
+                beside.mapped(at);
+            }
         }
     }
 

@@ -41,6 +41,9 @@ final class OpenAddresses implements HostProtocol {
     /** So many networks have to agree; fewer where fewer are known. */
     private static final int AGREEING = 3;
 
+    /** So many who have no way there are enough for a round: nobody may have one. */
+    private static final int NOT_TRIED_MAX = 8;
+
     private static final int ADDRESSES_MAX = 4;
     private static final int SERVERS_MAX = 64;
 
@@ -53,23 +56,33 @@ final class OpenAddresses implements HostProtocol {
         final Set<IpAddress> notTriedFrom = new HashSet<>();
         boolean open;
         boolean shut;
-        long nextNs;
+        /** Of the present round. */
+        boolean decided;
+
+        /** When the next round begins; nothing to wait for before anybody has been asked in this one. */
+        long nextNs = Env.NEVER;
 
         boolean asked(IpAddress network) {
             return reachedFrom.contains(network) || missedFrom.contains(network) || notTriedFrom.contains(network);
         }
 
+        boolean askedAnybody() {
+            return !(reachedFrom.isEmpty() && missedFrom.isEmpty() && notTriedFrom.isEmpty());
+        }
+
         void decided(boolean reached, long nowNs) {
             open = reached;
             shut = !reached;
-            again(nowNs);
+            decided = true;
+            nextNs = nowNs + (open ? REFRESH_NS : AGAIN_NS);
         }
 
-        void again(long nowNs) {
+        void begin() {
             reachedFrom.clear();
             missedFrom.clear();
             notTriedFrom.clear();
-            nextNs = nowNs + (open ? REFRESH_NS : AGAIN_NS);
+            decided = false;
+            nextNs = Env.NEVER;
         }
     }
 
@@ -223,25 +236,28 @@ final class OpenAddresses implements HostProtocol {
         for (Multiaddr address : candidates) {
             Tried known = tried.computeIfAbsent(address, none -> new Tried());
             if (known.nextNs <= nowNs) {
+                known.begin();
+            }
+            if (!known.decided) {
                 Optional<HostConnection> server = server(known);
                 if (server.isPresent()) {
                     ask(server.get(), address, known);
                     return;
                 }
-                roundOver(known, nowNs);
+                nobodyLeft(known, nowNs);
             }
             soonestNs = Math.min(soonestNs, known.nextNs);
         }
         plan(soonestNs);
     }
 
-    /** Nobody is left to ask: what few have said has to do. */
-    private void roundOver(Tried known, long nowNs) {
+    /** What few have said has to do; where they have said nothing, whoever comes next is asked at once. */
+    private void nobodyLeft(Tried known, long nowNs) {
         boolean before = known.shut;
         if (known.reachedFrom.isEmpty() && !known.missedFrom.isEmpty()) {
             known.decided(false, nowNs);
-        } else {
-            known.again(nowNs);
+        } else if (known.nextNs == Env.NEVER && known.askedAnybody()) {
+            known.nextNs = nowNs + (known.open ? REFRESH_NS : AGAIN_NS);
         }
         if (known.shut != before) {
             tell();
@@ -250,6 +266,9 @@ final class OpenAddresses implements HostProtocol {
 
     /** One in a network that has not been asked about this address. */
     private Optional<HostConnection> server(Tried known) {
+        if (known.notTriedFrom.size() >= NOT_TRIED_MAX) {
+            return Optional.empty();
+        }
         return servers.values().stream()
                 .filter(HostConnection::isOpen)
                 .filter(one -> {

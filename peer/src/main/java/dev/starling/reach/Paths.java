@@ -1,11 +1,14 @@
 package dev.starling.reach;
 
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
+import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +25,15 @@ public final class Paths implements HostProtocol {
         /** One side has dialed the other, and nothing was in between. */
         DIALED,
         /** Both have dialed at the same moment, through the routers before them. */
-        TCP_OPEN;
+        TCP_OPEN,
+        /** The same over UDP: one has dialed, and the other has opened his router for him. */
+        PUNCHED,
+        /** As punched, but it took many datagrams to find a port. */
+        SPRAYED;
+
+        private static Way met(HostConnection connection, boolean sprayed) {
+            return !connection.remoteAddress().has(MultiaddrProtocol.UDP) ? TCP_OPEN : sprayed ? SPRAYED : PUNCHED;
+        }
 
         /** The name in JSON: lower case with dashes. */
         public String code() {
@@ -32,7 +43,7 @@ public final class Paths implements HostProtocol {
 
     private final Map<PeerId, Way> direct = new ConcurrentHashMap<>();
     /** On the home loop, as all that follows. */
-    private final Set<PeerId> meeting = new HashSet<>();
+    private final Map<PeerId, Boolean> meeting = new HashMap<>();
 
     private final Set<PeerId> present = new HashSet<>();
     private volatile @Nullable ProtocolHost host;
@@ -50,20 +61,33 @@ public final class Paths implements HostProtocol {
                 .orElse(Way.DIALED);
     }
 
-    /** Whether both sides are about to dial each other. */
-    void meets(PeerId peer, boolean now) {
-        if (now && present.contains(peer)) {
-            meeting.add(peer);
-        } else {
-            meeting.remove(peer);
+    /**
+     * Both sides are about to dial each other.
+     *
+     * @param sprayed whether it took many datagrams to come to that
+     */
+    void meets(PeerId peer, boolean sprayed) {
+        if (present.contains(peer)) {
+            meeting.merge(peer, sprayed, Boolean::logicalOr);
         }
     }
 
+    /** As {@link #meets}, for somebody who is not connected yet; whoever says so takes it back. */
+    void expects(PeerId peer) {
+        meeting.putIfAbsent(peer, false);
+    }
+
+    /** No longer. */
+    void meetsNot(PeerId peer) {
+        meeting.remove(peer);
+    }
+
     /** They have, and it came to something. */
-    void met(PeerId peer) {
+    void met(HostConnection connection, boolean sprayed) {
+        PeerId peer = connection.remote();
         meeting.remove(peer);
         if (present.contains(peer)) {
-            direct.put(peer, Way.TCP_OPEN);
+            direct.put(peer, Way.met(connection, sprayed));
         }
     }
 
@@ -77,18 +101,31 @@ public final class Paths implements HostProtocol {
         present.add(peer);
     }
 
+    /** Who listens just there, and tells everybody so, has nothing in front of him that had to be passed. */
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        if (connection.outbound()
+                && !connection.relayed()
+                && said.message().listenAddresses().contains(connection.remoteAddress())) {
+            direct.replace(connection.remote(), Way.PUNCHED, Way.DIALED);
+            direct.replace(connection.remote(), Way.TCP_OPEN, Way.DIALED);
+        }
+    }
+
     /** On the connection's loop: the peer may be gone when the home loop comes to it. */
     @Override
     public void opened(HostConnection connection) {
         ProtocolHost joined = host;
         if (joined != null && !connection.relayed()) {
-            joined.home().execute(() -> opened(connection.remote()));
+            joined.home().execute(() -> directly(connection));
         }
     }
 
-    private void opened(PeerId peer) {
-        if (meeting.contains(peer)) {
-            direct.put(peer, Way.TCP_OPEN);
+    private void directly(HostConnection connection) {
+        PeerId peer = connection.remote();
+        Boolean sprayed = meeting.get(peer);
+        if (sprayed != null) {
+            direct.put(peer, Way.met(connection, sprayed));
         } else if (present.contains(peer)) {
             direct.putIfAbsent(peer, Way.DIALED);
         }

@@ -14,7 +14,9 @@ public final class Reach {
     public static void joins(PeerOptions options) {
         options.brings(() -> {
             SeenAddresses seen = new SeenAddresses();
-            RelayClient relays = new RelayClient();
+            Paths paths = new Paths();
+            Introductions introductions = new Introductions(paths);
+            RelayClient relays = new RelayClient(introductions);
             MappedPorts mapped = new MappedPorts(options.portLease(), options.portNews());
             OpenAddresses open = new OpenAddresses(seen, mapped::addresses, () -> {
                 mapped.look();
@@ -22,9 +24,17 @@ public final class Reach {
             });
             relays.judging(open);
             mapped.without(open::isShut);
-            Paths paths = new Paths();
             List<HostProtocol> all = new ArrayList<>(List.of(
-                    seen, open, new DialService(), relays, new RelayedPeers(), paths, new HolePuncher(seen, paths)));
+                    seen,
+                    open,
+                    new DialService(),
+                    relays,
+                    new RelayedPeers(),
+                    paths,
+                    introductions,
+                    new LostWays(),
+                    new HolePuncher(seen, paths),
+                    new Ways(paths)));
             if (!options.portLease().isZero()) {
                 all.add(mapped);
             }

@@ -1,5 +1,8 @@
 package dev.starling.reach;
 
+import dev.starling.core.LayerInput;
+import dev.starling.core.LayerOutput;
+import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -51,8 +54,12 @@ public final class RelayClient implements HostProtocol, Transport {
 
     private @Nullable OpenAddresses known;
 
+    private final Introductions introductions;
+
     /** Of one host. */
-    public RelayClient() {}
+    RelayClient(Introductions introductions) {
+        this.introductions = introductions;
+    }
 
     /** What strangers do not reach does not count. */
     void judging(OpenAddresses addresses) {
@@ -89,8 +96,9 @@ public final class RelayClient implements HostProtocol, Transport {
     private StreamUse<?> called(HostConnection over) {
         RelayStatus answer = places.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
+        Machine<LayerInput, LayerOutput<RelayMessage>> talk = RelayTalk.answering(RelayCodec.STOP, answer);
         return new StreamUse<>(
-                RelayTalk.answering(RelayCodec.STOP, answer),
+                new Overheard<>(talk, introductions::called),
                 new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {}));
     }
 
@@ -201,6 +209,12 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
+    /** Whether an address goes by way of this relay. */
+    static boolean isBy(PeerId relay, Multiaddr address) {
+        Way way = Way.of(address);
+        return way != null && way.relayId().equals(relay);
+    }
+
     @Override
     public boolean dials(Multiaddr address) {
         return Way.of(address) != null;
@@ -247,20 +261,23 @@ public final class RelayClient implements HostProtocol, Transport {
             failure.failed("bad-address", "over a relay, the peer at the other end has to be named: " + address);
             return () -> {};
         }
-        RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
+        RelayDialing dialing = new RelayDialing(introductions, address, wanted, connected, failure);
         host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
         return dialing;
     }
 
     /** One attempt: the relay first, then the peer behind it. */
     private static final class RelayDialing implements Dialing, ProtocolHost.Answer {
+        private final Introductions introductions;
         private final Multiaddr address;
         private final PeerId wanted;
         private final LinkAcceptor acceptor;
         private final Failure failure;
         private volatile boolean cancelled;
 
-        RelayDialing(Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
+        RelayDialing(
+                Introductions introductions, Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
+            this.introductions = introductions;
             this.address = address;
             this.wanted = wanted;
             this.acceptor = acceptor;
@@ -278,9 +295,15 @@ public final class RelayClient implements HostProtocol, Transport {
                     relay.open(
                             List.of(RelayCodec.HOP.protocol()),
                             new StreamUse<>(
-                                    RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE)),
+                                    RelayTalk.calling(
+                                            RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of())),
                                     new StreamLink<RelayMessage>(
-                                            relay.loop(), circuit(relay), address, acceptor, this::fail)));
+                                            relay.loop(),
+                                            circuit(relay),
+                                            address.withoutPeerId().orElseThrow(),
+                                            acceptor,
+                                            this::fail)));
+                    introductions.calls(relay, wanted);
                 }
             });
         }

@@ -32,6 +32,10 @@ final class RelayPlace {
 
     private static final long LONGEST_S = 7200;
     private static final long FIRST_PAUSE_NS = SECOND;
+    /** A place that has lasted so long is asked for again at once when it is lost: it may be our own router that has restarted. */
+    private static final long LASTING_NS = 10 * SECOND;
+
+    private static final long SOON_NS = SECOND / 5;
     private static final long LONGEST_PAUSE_NS = 60 * SECOND;
     /** A relay that nobody has named is given up after so many attempts. */
     private static final int ATTEMPTS = 4;
@@ -44,6 +48,7 @@ final class RelayPlace {
     private final LinkLoop.Timer next;
     private volatile List<Multiaddr> addresses = List.of();
     private int failures;
+    private long grantedNs;
     private boolean asking;
     private boolean ended;
     private boolean told = true;
@@ -133,6 +138,7 @@ final class RelayPlace {
             return;
         }
         failures = 0;
+        grantedNs = host.home().nowNs();
         host.protect(relay, TAG, true);
         List<Multiaddr> ways = reservation.addresses().stream()
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
@@ -185,8 +191,14 @@ final class RelayPlace {
     void lost() {
         addresses = List.of();
         show();
-        if (!asking) {
+        if (asking || ended) {
+            return;
+        }
+        LinkLoop home = host.home();
+        if (home.nowNs() - grantedNs < LASTING_NS) {
             failed();
+        } else {
+            next.at(home.nowNs() + home.random().nextLong(SOON_NS));
         }
     }
 

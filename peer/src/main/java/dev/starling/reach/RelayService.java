@@ -6,6 +6,8 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.path.PathTalk;
+import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -24,6 +26,7 @@ import dev.starling.relay.Reservation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +52,26 @@ public final class RelayService implements HostProtocol {
     private final RelayBook book;
 
     private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
+    private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
+    private final Witness witness;
     private volatile @Nullable ProtocolHost host;
 
     /** One that gives away so much. */
     public RelayService(RelayLimits limits) {
+        this(limits, List.of());
+    }
+
+    /**
+     * One beside a STUN server, by which those who are connected over the relay find a direct way; without one it answers STUN itself, at any
+     * two ports that are free.
+     *
+     * @param stunPorts two ports of UDP at which the address of this host answers
+     */
+    public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
         book = new RelayBook(limits);
+        witness =
+                new Witness((one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
     }
 
     private ProtocolHost host() {
@@ -69,16 +86,30 @@ public final class RelayService implements HostProtocol {
     public Map<String, StreamService> serves() {
         return Map.of(
                 RelayCodec.HOP.protocol(),
-                from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new Asker(from)));
+                from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new Asker(from)),
+                PathTalk.WITNESS,
+                witness::asked);
     }
 
     @Override
     public void begin(ProtocolHost given) {
         host = given;
+        witness.begin(given);
+    }
+
+    @Override
+    public void end() {
+        witness.end();
+    }
+
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        witness.listens(connection.remote(), said.message().listenAddresses());
     }
 
     @Override
     public void disconnected(PeerId peer) {
+        witness.gone(peer);
         paces.remove(peer);
         host().prefer(peer, TAG, 0);
         book.gone(peer, host().home().nowNs());
@@ -184,7 +215,8 @@ public final class RelayService implements HostProtocol {
             }
             Optional<HostConnection> to = host().connections().stream()
                     .filter(one -> one.remote().equals(wanted) && !one.relayed() && one.isOpen())
-                    .findFirst();
+                    // Whoever has come again may have lost the way by which he came before.
+                    .reduce((older, younger) -> younger);
             if (to.isEmpty()) {
                 begun.endOver();
                 refuse(RelayStatus.NO_RESERVATION);
@@ -192,8 +224,9 @@ public final class RelayService implements HostProtocol {
             }
             Called other = new Called(to.get(), this, begun);
             called = other;
-            RelayTalk calling =
-                    RelayTalk.asking(RelayCodec.STOP, RelayMessage.connect(connection.remote(), limits.circuit()));
+            RelayTalk calling = RelayTalk.asking(
+                    RelayCodec.STOP,
+                    RelayMessage.connect(connection.remote(), limits.circuit(), witness.ways(connection.remote())));
             to.get()
                     .loop()
                     .execute(() -> to.get().open(List.of(RelayCodec.STOP.protocol()), new StreamUse<>(calling, other)));
@@ -261,6 +294,11 @@ public final class RelayService implements HostProtocol {
         Circuit(PeerId from, PeerId to) {
             this.from = from;
             this.to = to;
+            carried.add(this);
+        }
+
+        boolean joins(PeerId one, PeerId other) {
+            return (from.equals(one) && to.equals(other)) || (from.equals(other) && to.equals(one));
         }
 
         void carries(CircuitEnd one, CircuitEnd other) {
@@ -283,6 +321,7 @@ public final class RelayService implements HostProtocol {
         /** One of the two has ended, or never came to be; the other follows. */
         void endOver() {
             if (over.compareAndSet(false, true)) {
+                carried.remove(this);
                 host().home().execute(() -> {
                     LinkLoop.Timer timer = limit;
                     if (timer != null) {

@@ -112,6 +112,40 @@ final class SeenAddresses implements HostProtocol {
                 .toList();
     }
 
+    /**
+     * Where a router may have us that keeps ports, for what nobody has seen: who is connected by QUIC alone is not seen at a port of TCP. Good for an
+     * attempt, and for nothing else.
+     */
+    List<Multiaddr> guessed() {
+        ProtocolHost present = host;
+        if (present == null) {
+            return List.of();
+        }
+        List<Multiaddr.Component> ips = seen.keySet().stream()
+                .map(address -> address.components().getFirst())
+                .distinct()
+                .toList();
+        return present.addresses().stream()
+                .filter(own -> !own.has(MultiaddrProtocol.P2P_CIRCUIT)
+                        && own.components().size() > 1)
+                .filter(own -> seen.keySet().stream()
+                        .noneMatch(address -> spoken(address).equals(spoken(own))))
+                .flatMap(own -> ips.stream()
+                        .filter(ip ->
+                                ip.protocol() == own.components().getFirst().protocol())
+                        .map(ip -> {
+                            List<Multiaddr.Component> all = new ArrayList<>(own.components());
+                            all.set(0, ip);
+                            return Multiaddr.of(all);
+                        }))
+                .distinct()
+                .toList();
+    }
+
+    private static List<MultiaddrProtocol> spoken(Multiaddr address) {
+        return address.components().stream().map(Multiaddr.Component::protocol).toList();
+    }
+
     private static long networks(Map.Entry<Multiaddr, Map<PeerId, IpAddress>> seen) {
         return seen.getValue().values().stream().distinct().count();
     }

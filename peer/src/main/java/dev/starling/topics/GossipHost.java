@@ -453,6 +453,10 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         return look(machine::scores, Map.of());
     }
 
+    List<PeerId> mesh(String topic) {
+        return look(() -> machine.mesh(topic), List.of());
+    }
+
     void nearby(boolean value) {
         nearby = value;
     }

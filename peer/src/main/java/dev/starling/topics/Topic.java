@@ -88,6 +88,11 @@ public final class Topic implements AutoCloseable {
         }
     }
 
+    /** Those of them who get each message at once; the others hear what there was. */
+    public List<PeerId> mesh() {
+        return host.mesh(name);
+    }
+
     /** Waits until so many neighbours are in the topic; false when the time is over first. */
     public boolean awaitPeers(int count, Duration timeout) {
         Pending<Boolean> there = host.pending();

@@ -67,6 +67,14 @@ final class AddressesTest {
         assertThat(Addresses.stream(text)).isEqualTo(Multiaddr.parse(address));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "localhost", "/ip4/127.0.0.1", "/dns4/example.org"})
+    void where_the_port_is_missing_that_is_what_is_said(String text) {
+        assertThatExceptionOfType(PeerException.class)
+                .isThrownBy(() -> Addresses.stream(text))
+                .withMessageContaining("\"" + text + "\": it has no port; expected e.g. /ip4/192.0.2.7/tcp/4001");
+    }
+
     @Seeds(50)
     void an_endpoint_written_as_a_multiaddr_is_read_back(RandomGenerator random) {
         Endpoint endpoint = new Endpoint(IpAddress.ofIpv4(random.nextInt()), random.nextInt(65536));

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.core.Endpoint;
 import java.util.Locale;
 
 /** Why a datagram did not arrive. */
@@ -28,6 +29,21 @@ public enum Drop {
     PARTITION,
     /** By a rule. */
     RULE;
+
+    /** Told of each datagram that does not arrive, when that is decided; must not change anything. */
+    @FunctionalInterface
+    public interface Listener {
+        /**
+         * A datagram is lost.
+         *
+         * @param fromSite the sender's
+         * @param to the address that it was sent to
+         */
+        void lost(long nowNs, int fromSite, Endpoint to, byte[] data, Drop reason);
+
+        /** Hears nothing. */
+        Listener NONE = (nowNs, fromSite, to, data, reason) -> {};
+    }
 
     /** The name in counters. */
     public String code() {

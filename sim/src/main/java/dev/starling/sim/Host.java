@@ -20,7 +20,21 @@ final class Host implements Attachment, TcpPlace {
     /** Nodes that live here: none or one, two while a peer comes back. */
     private int nodes;
 
+    /** Where its connections over UDP begin and end. */
+    record Quic(Host host) implements TcpPlace {
+        @Override
+        public IpAddress ip() {
+            return host.ip;
+        }
+
+        @Override
+        public boolean datagrams() {
+            return true;
+        }
+    }
+
     private @Nullable TcpHost tcp;
+    private @Nullable TcpHost quic;
     /** For datagrams only. */
     private @Nullable IpAddress second;
 
@@ -42,9 +56,10 @@ final class Host implements Attachment, TcpPlace {
     /** A node has ended without farewell; with the last one the host is down and its connections are forgotten. */
     void desert() {
         nodes--;
-        TcpHost left = tcp;
-        if (nodes == 0 && left != null) {
-            left.crash();
+        for (TcpHost left : new TcpHost[] {tcp, quic}) {
+            if (nodes == 0 && left != null) {
+                left.crash();
+            }
         }
     }
 
@@ -59,6 +74,16 @@ final class Host implements Attachment, TcpPlace {
         if (made == null) {
             made = new TcpHost(this, wire);
             tcp = made;
+        }
+        return made;
+    }
+
+    /** Those over UDP. */
+    TcpHost quic(Wire wire) {
+        TcpHost made = quic;
+        if (made == null) {
+            made = new TcpHost(new Quic(this), wire);
+            quic = made;
         }
         return made;
     }

@@ -29,6 +29,7 @@ final class Network {
     private final Faults faults;
     private final long[] drops = new long[Drop.values().length];
     private LinkModel model;
+    private Drop.Listener losses = Drop.Listener.NONE;
     private boolean partitioned;
     private long delivered;
     private long sent;
@@ -86,6 +87,15 @@ final class Network {
         simulator.trace().event(simulator.nowNs(), Simulator.DROP + reason.ordinal(), node.number);
     }
 
+    void losses(Drop.Listener listener) {
+        losses = listener;
+    }
+
+    private void lose(SimNode<?, ?> node, Endpoint to, byte[] data, Drop reason) {
+        drop(node, reason);
+        losses.lost(simulator.nowNs(), node.site(), to, data, reason);
+    }
+
     /** A node sends: out of the networks it is in, until the address is found. */
     void send(SimNode<?, ?> node, SimSocket socket, Endpoint to, byte[] data) {
         sent++;
@@ -95,7 +105,7 @@ final class Network {
             return;
         }
         switch (routes.out(simulator.nowNs(), Passage.DATAGRAM, node.host, socket.local, to)) {
-            case Routes.Way.Lost(Drop reason) -> drop(node, reason);
+            case Routes.Way.Lost(Drop reason) -> lose(node, to, data, reason);
             case Routes.Way.Own(Host host, Endpoint from) -> locally(node, host, from, to, data);
             case Routes.Way.Near(Attachment target, Endpoint from, Endpoint at) ->
                 inwards(node, target, from, at, data, true);
@@ -109,7 +119,7 @@ final class Network {
         if (answer.isPresent()) {
             locally(node, node.host, router, socket.local, answer.get());
         } else {
-            drop(node, Drop.PORT_CLOSED);
+            lose(node, router, data, Drop.PORT_CLOSED);
         }
     }
 
@@ -118,28 +128,28 @@ final class Network {
         long nowNs = simulator.nowNs();
         Attachment target = routes.internet(to);
         if (target == null) {
-            drop(node, Drop.UNREACHABLE);
+            lose(node, to, data, Drop.UNREACHABLE);
             return;
         }
         Site there = Routes.place(target);
         Site home = node.host.site;
         LinkModel link = home.model(model);
         if (data.length > link.mtuBytes()) {
-            drop(node, Drop.MTU);
+            lose(node, to, data, Drop.MTU);
             return;
         }
         if (cut(place, there)) {
-            drop(node, Drop.PARTITION);
+            lose(node, to, data, Drop.PARTITION);
             return;
         }
         long leavesNs = link.bitsPerSecond() == 0 ? nowNs : home.link().upNs(nowNs, data.length, link);
         if (leavesNs < 0) {
-            drop(node, Drop.QUEUE);
+            lose(node, to, data, Drop.QUEUE);
             return;
         }
         Drop lost = lost(home, link);
         if (lost != null) {
-            drop(node, lost);
+            lose(node, to, data, lost);
             return;
         }
         judged(node, place, there, from, to, data, leavesNs + pathNs(link, place, there, fates));
@@ -166,7 +176,7 @@ final class Network {
             Faults.Fate fate = faults.judge(new Rule.Passing(
                     simulator.nowNs(), here.number, there.number, from, to, data, false, faults.random()));
             if (fate.dropped() || fate.reset()) {
-                drop(node, Drop.RULE);
+                lose(node, to, data, Drop.RULE);
                 return;
             }
             for (int copy = 0; copy < fate.copies(); copy++) {
@@ -205,7 +215,7 @@ final class Network {
     void arrive(InFlight flight) {
         Attachment target = routes.internet(flight.to());
         if (target == null) {
-            drop(flight.sender(), Drop.UNREACHABLE);
+            lose(flight.sender(), flight.to(), flight.data(), Drop.UNREACHABLE);
             return;
         }
         Site there = Routes.place(target);
@@ -213,7 +223,7 @@ final class Network {
         if (link.downBitsPerSecond() > 0 && !flight.queued()) {
             long done = there.link().downNs(simulator.nowNs(), flight.data().length, link);
             if (done < 0) {
-                drop(flight.sender(), Drop.QUEUE);
+                lose(flight.sender(), flight.to(), flight.data(), Drop.QUEUE);
             } else {
                 simulator.schedule(
                         done, new InFlight(flight.sender(), flight.from(), flight.to(), flight.data(), true));
@@ -228,7 +238,7 @@ final class Network {
             SimNode<?, ?> sender, Attachment target, Endpoint from, Endpoint to, byte[] data, boolean local) {
         Routes.Landing landing = routes.in(simulator.nowNs(), Passage.DATAGRAM, target, from, to);
         if (landing == null) {
-            drop(sender, Drop.NAT_IN);
+            lose(sender, to, data, Drop.NAT_IN);
         } else if (local) {
             locally(sender, landing.host(), from, landing.to(), data);
         } else {
@@ -247,7 +257,7 @@ final class Network {
     private void deliver(SimNode<?, ?> sender, Host host, Endpoint from, Endpoint to, byte[] data) {
         SimSocket socket = host.at(to);
         if (socket == null) {
-            drop(sender, Drop.PORT_CLOSED);
+            lose(sender, to, data, Drop.PORT_CLOSED);
             return;
         }
         delivered++;

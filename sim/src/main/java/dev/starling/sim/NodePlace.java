@@ -1,15 +1,18 @@
 package dev.starling.sim;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.sim.link.LinkPlace;
+import dev.starling.sim.link.SimTexts;
 import dev.starling.sim.tcp.TcpHost;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A node's host as its byte streams know it. */
 record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
@@ -34,6 +37,16 @@ record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
     }
 
     @Override
+    public @Nullable TcpHost quic() {
+        return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
+    }
+
+    @Override
+    public void noise(int port, Endpoint to) {
+        node.noise(port, to);
+    }
+
+    @Override
     public SplittableRandom random(String purpose, long number) {
         return simulator.streams().of(purpose, number);
     }
@@ -51,6 +64,11 @@ record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
     @Override
     public Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
         return new SimResolving(simulator.names(), loop, answer).ask(address);
+    }
+
+    @Override
+    public SimTexts texts() {
+        return simulator.texts();
     }
 
     @Override

@@ -42,7 +42,7 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
 
     @Override
     public void begin() {
-        for (int socket = 0; socket < first.size(); socket++) {
+        for (int socket = 0; socket < first.size() && !over; socket++) {
             node.give(new DatagramInput.SocketOpened<>(socket, first.get(socket)));
         }
     }

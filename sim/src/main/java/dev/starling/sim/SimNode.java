@@ -332,6 +332,13 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
+    /** Sends a datagram that nobody understands from a port that need not be a socket's. */
+    void noise(int port, Endpoint to) {
+        if (!dead) {
+            simulator.network().send(this, new SimSocket(this, 0, new Endpoint(host.ip, port), null), to, new byte[64]);
+        }
+    }
+
     /** To the others of the group behind the same box; it never leaves their network. */
     private void multicast(SimSocket from, byte[] data) {
         for (SimSocket other : host.site.listeners()) {

@@ -12,8 +12,10 @@ import dev.starling.peer.World;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.TextServer;
 import dev.starling.reach.Reach;
 import dev.starling.sim.handler.HandlerScheduler;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,6 +83,12 @@ public final class SimulatedWorld implements World {
         return simulator.names();
     }
 
+    /** Peers reach this server from now on, in texts as by WebSocket. */
+    public SimulatedWorld serve(URI address, TextServer server) {
+        simulator.texts().serve(address, server);
+        return this;
+    }
+
     /** What paths do. */
     public SimulatedWorld links(LinkModel model) {
         simulator.links(model);
@@ -100,6 +108,15 @@ public final class SimulatedWorld implements World {
      */
     public SimulatedWorld loopLag(Duration most) {
         simulator.loopLagNs(most.toNanos());
+        return this;
+    }
+
+    /**
+     * Peers opened from now on have {@code /udp/…/quic-v1}, too. It is a model: NATs and paths see datagrams, the connection itself is made,
+     * secured and multiplexed as over TCP, which takes it two round trips longer than QUIC.
+     */
+    public SimulatedWorld quic() {
+        simulator.quic(true);
         return this;
     }
 

@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.sim.chance.Streams;
+import dev.starling.sim.link.SimTexts;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -35,6 +36,7 @@ public final class Simulator {
     static final int LOST = 80;
 
     private final SimNames names = new SimNames();
+    private final SimTexts texts = new SimTexts();
     private final EventQueue queue = new EventQueue();
     private final TraceHash trace = new TraceHash();
     private final Streams streams;
@@ -43,6 +45,7 @@ public final class Simulator {
     private final Network network;
     private final Wire wire;
     private long loopLagNs;
+    private boolean quic;
     private final Outbox outbox = new Outbox();
     private final ArrayDeque<Happening> afterwards = new ArrayDeque<>();
     private boolean happening;
@@ -166,6 +169,14 @@ public final class Simulator {
     }
 
     /** How late a task may be that is handed to another of a peer's loops; 0 for peers with a single loop. */
+    boolean hasQuic() {
+        return quic;
+    }
+
+    void quic(boolean value) {
+        quic = value;
+    }
+
     long loopLagNs() {
         return loopLagNs;
     }
@@ -216,6 +227,11 @@ public final class Simulator {
     /** Switches a fault off. */
     public void remove(Rule rule) {
         network.faults().remove(rule);
+    }
+
+    /** Somebody who is told of each datagram that is lost from now on. */
+    public void losses(Drop.Listener listener) {
+        network.losses(listener);
     }
 
     /** Datagrams lost so far for a reason. */
@@ -352,6 +368,10 @@ public final class Simulator {
     }
 
     /** The names that hosts look up. */
+    SimTexts texts() {
+        return texts;
+    }
+
     public SimNames names() {
         return names;
     }

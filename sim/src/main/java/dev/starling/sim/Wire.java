@@ -36,7 +36,7 @@ final class Wire implements TcpWire {
 
     /** Connections know no other places than hosts of this network. */
     private static Host host(TcpPlace place) {
-        return (Host) place;
+        return place instanceof Host.Quic(Host host) ? host : (Host) place;
     }
 
     @Override
@@ -291,10 +291,13 @@ final class Wire implements TcpWire {
                         segment.length,
                         from.ip().low(),
                         from.port());
-        host.tcp(this).receive(segment, from, to);
+        (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
     }
 
     private static Passage passage(Segment segment) {
+        if (segment.host.datagrams()) {
+            return Passage.DATAGRAM;
+        }
         return switch (segment.kind) {
             case SYN, SYN_ACK -> Passage.SYN;
             case ACK -> Passage.SEGMENT;

@@ -115,4 +115,19 @@ class BookOfPeersTest {
         }
         assertThat(plain.toString()).startsWith("Peer[");
     }
+
+    @Test
+    void without_the_stream_relay_protocol_a_host_and_a_port_are_where_streams_come_in() {
+        Peer plain = world.peer(o -> o.srp(false).listen("0.0.0.0:4001"));
+        assertThat(plain.addresses())
+                .singleElement()
+                .satisfies(address -> assertThat(address.toString()).contains("/tcp/4001/"));
+        assertThat(other.connect(plain.addresses(), SOON).remote()).isEqualTo(plain.peerId());
+    }
+
+    @Test
+    void who_dials_his_own_loopback_for_anothers_is_told_so() {
+        Peer home = world.peer(o -> o.listen("/ip4/127.0.0.1/tcp/0"));
+        assertThatThrownBy(() -> other.connect(home.addresses(), SOON)).hasMessageContaining("listen at 0.0.0.0");
+    }
 }

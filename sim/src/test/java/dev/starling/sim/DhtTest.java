@@ -180,6 +180,26 @@ final class DhtTest {
     }
 
     @Test
+    void a_host_that_comes_back_still_knows_who_provides_what() {
+        MemoryStore store = new MemoryStore();
+        Identity identity = Identity.generate(new SplittableRandom(7));
+        Consumer<PeerOptions> same = options -> options.srp(false).store(store).listen("/ip4/0.0.0.0/tcp/4001");
+        Peer first = world.peer(identity, same);
+        Dht.on(first, DhtOptions.open().mode(Mode.SERVER));
+        String address = first.addresses().getFirst().toString();
+        Dht provider = Dht.on(host(options -> options.bootstrap(address)));
+        assertThat(provider.provide(CONTENT).await(SOON)).hasSize(1);
+        first.close();
+        world.run(Duration.ofMinutes(1));
+
+        Peer again = world.peer(identity, same);
+        Dht.on(again, DhtOptions.open().mode(Mode.SERVER));
+        Peer asker =
+                host(options -> options.bootstrap(again.addresses().getFirst().toString()));
+        assertThat(Dht.on(asker).providers(CONTENT, 1).await(SOON)).hasSize(1);
+    }
+
+    @Test
     void one_peer_joins_a_network_once_and_may_join_others() {
         Dht.on(seed);
         assertThat(Dht.on(seed)).isNotNull();

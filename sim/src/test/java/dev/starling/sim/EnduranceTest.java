@@ -172,6 +172,8 @@ class EnduranceTest {
                                 // Rates of those who want to be dialed back.
                                 || path.contains(".ofAll.")
                                 || path.contains(".ofPeers.")
+                                // Whom we have asked whether they reach us.
+                                || path.contains(".tried{}.")
                                 // Where others have seen us, what was spoken with them and what they have proven.
                                 || path.contains(".verified.")
                                 || path.endsWith(".seen")

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
-import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,9 +41,8 @@ final class HolePunchingOfHostsTest {
         "SYM,  SYM,  false",
     })
     void two_behind_routers_get_a_direct_connection_where_the_routers_let_them(NatKind a, NatKind b, boolean expected) {
-        Peer relay = world.peer(options -> options.srp(false)
-                .listen("/ip4/0.0.0.0/tcp/4001")
-                .protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE))));
+        Peer relay = world.peer(
+                options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new PlainRelay()));
         Peer one = behind(a, relay);
         Peer two = behind(b, relay);
         assertThat(world.runUntil(

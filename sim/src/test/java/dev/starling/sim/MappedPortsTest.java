@@ -71,6 +71,28 @@ final class MappedPortsTest {
         assertThat(count(two, "mapped-by-nat-pmp")).isEqualTo(1);
     }
 
+    private Peer member(Doors doors, boolean maps) {
+        world.natDoors(doors);
+        world.nextNat(NatKind.PRC);
+        return world.peer(options -> options.bootstrap(List.of("11.0.0.1:9001", "11.0.0.2:9001"))
+                .mapPorts(maps)
+                .onPortMapping(news::add));
+    }
+
+    @Test
+    void the_port_of_the_stream_relay_protocol_is_mapped_too_and_counts_once_a_stranger_has_come_in() {
+        for (int i = 0; i < 2; i++) {
+            world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"));
+        }
+        Peer mapped = member(Doors.GRANTED, true);
+        Peer plain = member(Doors.GRANTED, false);
+        Peer lied = member(Doors.GRANTED.manner(Doors.Manner.LIES), true);
+        world.run(Duration.ofSeconds(20));
+        assertThat(mapped.status().natType()).isEqualTo("unrestricted");
+        assertThat(plain.status().natType()).isEqualTo("port-restricted");
+        assertThat(lied.status().natType()).isEqualTo("port-restricted");
+    }
+
     @Test
     void a_peer_that_does_not_want_it_asks_for_nothing() {
         world.natDoors(Doors.GRANTED);

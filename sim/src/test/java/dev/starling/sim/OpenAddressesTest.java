@@ -2,10 +2,16 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
+import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +61,26 @@ final class OpenAddressesTest {
     }
 
     @Test
+    void a_host_that_knew_nobody_asks_the_first_who_comes() {
+        Peer peer = open();
+        world.run(Duration.ofSeconds(20));
+        open().connect(peer.addresses(), Duration.ofSeconds(5));
+        world.run(Duration.ofSeconds(5));
+        assertThat(peer.status().counters()).containsKey("host.reach-reached");
+    }
+
+    @Test
+    void not_everybody_is_asked_about_an_address_that_nobody_dials() {
+        // A port that belongs to services of machines.
+        Peer peer = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/999"));
+        for (int i = 0; i < 20; i++) {
+            open().connect(peer.addresses(), Duration.ofSeconds(5));
+            world.run(Duration.ofSeconds(2));
+        }
+        assertThat(peer.status().counters()).containsEntry("host.reach-not-tried", 8L);
+    }
+
+    @Test
     void behind_one_that_does_not_no_outer_address_is_told_and_relays_are_used() {
         List<Peer> known = List.of(open(), open(), open());
         Peer peer = behind(NatKind.PRC, known);
@@ -62,5 +88,45 @@ final class OpenAddressesTest {
         assertThat(outer(peer)).isEmpty();
         assertThat(peer.status().counters().get("host.reach-unreachable")).isGreaterThanOrEqualTo(3);
         assertThat(peer.addresses()).anyMatch(address -> address.toString().contains("/p2p-circuit"));
+    }
+
+    /** As go-libp2p asks, which has seen nothing but its own interfaces: the status of the answer. */
+    private long firstVersion(Peer asker, Peer server) {
+        ProtoWriter who = new ProtoWriter()
+                .bytes(1, asker.peerId().bytes())
+                .bytes(2, Multiaddr.parse("/ip4/10.0.0.2/tcp/4001").bytes());
+        Bytes question = new ProtoWriter()
+                .number(1, 0)
+                .message(2, new ProtoWriter().message(1, who))
+                .toBytes();
+        asker.connect(server.addresses(), Duration.ofSeconds(5));
+        try (Stream stream = asker.open(server.peerId(), "/libp2p/autonat/1.0.0")) {
+            ByteBuffer framed = LengthPrefixed.framed(question);
+            byte[] bytes = new byte[framed.remaining()];
+            framed.get(bytes);
+            stream.write(bytes);
+            Bytes answer = new LengthPrefixed(1000).read(ByteBuffer.wrap(stream.readAll(1000)));
+            ProtoReader in = ProtoReader.of(answer);
+            while (in.next()) {
+                if (in.field() == 3) {
+                    ProtoReader response = in.message();
+                    response.next();
+                    return response.number();
+                }
+                in.skip();
+            }
+            return -1;
+        }
+    }
+
+    @Test
+    void who_knows_only_private_addresses_is_told_whether_strangers_get_in() {
+        Peer server = open();
+        assertThat(firstVersion(behind(NatKind.PRC, List.of()), server))
+                .as("E_DIAL_ERROR")
+                .isEqualTo(100);
+        assertThat(firstVersion(behind(NatKind.FULL, List.of()), server))
+                .as("OK")
+                .isZero();
     }
 }

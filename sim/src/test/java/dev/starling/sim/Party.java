@@ -29,6 +29,14 @@ final class Party implements Machine<DatagramInput<Party.Say>, DatagramOutput<Vo
         node.open(0, 0);
     }
 
+    /** A program that takes over a port of another one's host. */
+    Party(Simulator simulator, SimNode<?, ?> other, int port) {
+        this.simulator = simulator;
+        node = simulator.add(this, other.host, nothing -> {});
+        other.kill();
+        node.open(0, port);
+    }
+
     static Party behind(Simulator simulator, NatKind kind) {
         return behind(simulator, kind.boxes());
     }

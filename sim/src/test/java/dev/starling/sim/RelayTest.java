@@ -71,7 +71,9 @@ final class RelayTest {
 
         Connection connection = two.connect(one.addresses(), SOON);
         assertThat(connection.remote()).isEqualTo(one.peerId());
-        assertThat(connection.remoteAddress().toString()).contains("/p2p-circuit");
+        assertThat(connection.remoteAddress().toString())
+                .as("without the peer's id, as over every other way")
+                .endsWith("/p2p-circuit");
         try (Stream stream = connection.open("/size/1")) {
             stream.write(sent);
             stream.closeWrite();

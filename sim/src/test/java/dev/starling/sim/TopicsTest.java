@@ -3,6 +3,8 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
 import dev.starling.gossipsub.Verdict;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -193,5 +195,26 @@ class TopicsTest {
                     .toList()
                     .toString();
         }
+    }
+
+    @Test
+    void two_who_know_nothing_but_a_kademlia_network_find_each_other_by_the_topic() {
+        Peer seed = open();
+        Dht.on(seed, DhtOptions.open().mode(DhtOptions.Mode.SERVER));
+        List<List<String>> heard = new ArrayList<>();
+        List<Topic> topics = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            Peer peer = open(seed);
+            // Who only asks is in nobody's table: they meet by the topic alone.
+            Dht dht = Dht.on(peer, DhtOptions.open().mode(DhtOptions.Mode.CLIENT));
+            Gossip gossip = Gossip.on(peer);
+            gossip.discovery(dht.discovery());
+            topics.add(gossip.topic("chess"));
+            heard.add(texts(topics.getLast()));
+        }
+        assertThat(topics.getFirst().awaitPeers(1, Duration.ofMinutes(1))).isTrue();
+        topics.getFirst().publish("e4");
+        world.run(Duration.ofSeconds(2));
+        assertThat(heard.getLast()).containsExactly("e4");
     }
 }

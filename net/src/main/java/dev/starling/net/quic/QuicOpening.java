@@ -13,12 +13,18 @@ import java.net.InetSocketAddress;
  * dials from, and our router takes his for an answer. His connection comes as all others do.
  */
 final class QuicOpening implements Dialing {
-    private static final int PACKET_BYTES = 64;
+    /** As few as will do: nobody has answered from there yet. */
+    private static final int PACKET_BYTES = 8;
+
     /** RFC 7983 gives no protocol this first byte: whoever gets one throws it away. */
     private static final int NO_PROTOCOL = 4;
 
     private static final long GAP_NS_MIN = 10_000_000L;
     private static final long GAP_NS_MAX = 200_000_000L;
+    /** Who comes late finds the router open: its mapping lives for 30 s and more. */
+    private static final long OFTEN_NS = 1_000_000_000L;
+
+    private static final int SELDOM = 5;
     private static final long WITHIN_NS = 10_000_000_000L;
 
     private final QuicSocket socket;
@@ -54,7 +60,8 @@ final class QuicOpening implements Dialing {
         noise[0] = NO_PROTOCOL;
         ByteBuf content = socket.channel.alloc().directBuffer(PACKET_BYTES).writeBytes(noise);
         socket.channel.writeAndFlush(new DatagramPacket(content, to));
-        next.at(nowNs + socket.loop.random().nextLong(GAP_NS_MIN, GAP_NS_MAX));
+        int times = endNs - nowNs > WITHIN_NS - OFTEN_NS ? 1 : SELDOM;
+        next.at(nowNs + times * socket.loop.random().nextLong(GAP_NS_MIN, GAP_NS_MAX));
     }
 
     @Override

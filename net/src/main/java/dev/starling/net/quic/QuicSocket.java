@@ -87,6 +87,7 @@ final class QuicSocket {
     private boolean answering;
     private boolean telling;
     private volatile boolean accepting;
+    private volatile boolean closesWithLast;
 
     /** @param acceptor for those who dial us; null for a socket that only dials */
     QuicSocket(QuicTransport transport, DriverLoop loop, DatagramChannel channel, @Nullable LinkAcceptor acceptor) {
@@ -178,6 +179,7 @@ final class QuicSocket {
                         there.closeFuture().addListener(closed -> {
                             sorter.forget(id);
                             transport.tls().forget(there.sslEngine());
+                            closeIfUseless();
                         });
                         there.pipeline().addLast(new Dialed(dialing, to));
                         dialing.under(there);
@@ -466,8 +468,13 @@ final class QuicSocket {
         closeIfUseless();
     }
 
-    private void closeIfUseless() {
-        if (acceptor != null && !accepting && links.isEmpty()) {
+    /** A socket that only dials, and only once. */
+    void closesWithLast() {
+        closesWithLast = true;
+    }
+
+    void closeIfUseless() {
+        if ((acceptor != null || closesWithLast) && !accepting && links.isEmpty()) {
             transport.forget(this);
             channel.close();
         }

@@ -123,6 +123,12 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return QuicAddress.of(address).filter(QuicTransport::canBeDialed).isPresent();
     }
 
+    /** The certificate, and what makes it, take longer than a handshake. */
+    @Override
+    public void prepare(Multiaddr address) {
+        tls();
+    }
+
     private static boolean canBeDialed(QuicAddress to) {
         return to.port() != 0 && !to.ip().isAny();
     }
@@ -196,12 +202,27 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, true);
+        return dial(address, connected, failure, to -> from(to, true));
     }
 
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, false);
+        return dial(address, connected, failure, to -> from(to, false));
+    }
+
+    /** The socket lasts as long as the connection. */
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, connected, failure, to -> {
+            QuicSocket socket = open(to.family(), new InetSocketAddress(any(to.ip()), port), null);
+            socket.closesWithLast();
+            return socket;
+        });
+    }
+
+    /** Finds the socket for a dial. */
+    private interface From {
+        QuicSocket towards(QuicAddress to) throws CannotBind;
     }
 
     @Override
@@ -220,8 +241,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return () -> {};
     }
 
-    private Dialing dial(
-            Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, boolean fromWhereWeListen) {
+    private Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, From from) {
         QuicDialing attempt = new QuicDialing(this, address, connected, failure);
         Optional<QuicAddress> to = QuicAddress.of(address).filter(QuicTransport::canBeDialed);
         if (to.isEmpty()) {
@@ -229,16 +249,18 @@ public final class QuicTransport implements Transport, AutoCloseable {
             return attempt;
         }
         // Binding waits for the socket's loop, and whoever dials may be on it.
-        Thread.ofVirtual().name("starling-quic-dial").start(() -> begin(attempt, to.get(), fromWhereWeListen));
+        Thread.ofVirtual().name("starling-quic-dial").start(() -> begin(attempt, to.get(), from));
         return attempt;
     }
 
-    private void begin(QuicDialing attempt, QuicAddress to, boolean fromWhereWeListen) {
+    private void begin(QuicDialing attempt, QuicAddress to, From from) {
         try {
             InetSocketAddress remote = to.socket();
-            QuicSocket socket = from(to, fromWhereWeListen);
+            QuicSocket socket = from.towards(to);
             socket.loop.io().execute(() -> {
-                if (!attempt.isOver()) {
+                if (attempt.isOver()) {
+                    socket.closeIfUseless();
+                } else {
                     socket.dial(attempt, remote);
                 }
             });

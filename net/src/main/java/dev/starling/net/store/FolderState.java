@@ -3,11 +3,13 @@ package dev.starling.net.store;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What is behind a {@code StateFolder}: its lock, its identity, its store. Safe to use from any thread. */
@@ -48,10 +50,30 @@ public final class FolderState implements AutoCloseable {
 
     /** See {@code StateFolder.identity()}. */
     public Identity identity() {
+        return identity(unwritable -> {
+            warnings.accept("cannot store a secret key in " + folder.root() + ": " + Trouble.reason(unwritable)
+                    + ". This peer has a new one that is lost when the process ends, and its name with it. To mend it: "
+                    + advice(unwritable) + ".");
+            return Identity.generate(new SecureRandom());
+        });
+    }
+
+    /** See {@code StateFolder.storedIdentity()}. */
+    public Identity storedIdentity() {
+        return identity(unwritable -> {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "cannot store a secret key in " + folder.root() + ": " + Trouble.reason(unwritable) + "; "
+                            + advice(unwritable),
+                    unwritable);
+        });
+    }
+
+    private Identity identity(Function<IOException, Identity> unwritable) {
         guard.lock();
         try {
             if (identity == null) {
-                identity = readOrMake();
+                identity = readOrMake(unwritable);
             }
             return identity;
         } finally {
@@ -59,7 +81,16 @@ public final class FolderState implements AutoCloseable {
         }
     }
 
-    private Identity readOrMake() {
+    private String advice(IOException problem) {
+        Trouble trouble = Trouble.of(problem);
+        String path = folder.root().toString();
+        // What is above a folder that there is not may be the system's: nobody should make that his.
+        return trouble == Trouble.DENIED && !Files.exists(folder.root())
+                ? "have it made for you (sudo install -d -m 700 -o \"$USER\" " + path + "), or use a folder elsewhere"
+                : trouble.advice(path);
+    }
+
+    private Identity readOrMake(Function<IOException, Identity> unwritable) {
         IdentityFile file = new IdentityFile(folder);
         Optional<Identity> stored;
         try {
@@ -70,7 +101,7 @@ public final class FolderState implements AutoCloseable {
                     PeerException.Code.STORAGE,
                     "cannot read the secret key " + folder.root().resolve(IdentityFile.NAME) + ": "
                             + Trouble.reason(e) + "; "
-                            + Trouble.of(e).advice(folder.root().toString()),
+                            + advice(e),
                     e);
         }
         if (stored.isPresent()) {
@@ -79,10 +110,7 @@ public final class FolderState implements AutoCloseable {
         try {
             return file.create();
         } catch (IOException e) {
-            warnings.accept("cannot store a secret key in " + folder.root() + ": " + Trouble.reason(e)
-                    + ". This peer has a new one that is lost when the process ends, and its name with it. To mend it: "
-                    + Trouble.of(e).advice(folder.root().toString()) + ".");
-            return Identity.generate(new SecureRandom());
+            return unwritable.apply(e);
         }
     }
 

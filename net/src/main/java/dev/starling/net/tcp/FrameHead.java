@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** The heads of WebSocket frames that we send, and the mask (RFC 6455 §5.2, §5.3). */
 final class FrameHead {
@@ -59,6 +60,19 @@ final class FrameHead {
         if (masked) {
             bytes.setInt(at + head - MASK_BYTES, mask);
         }
+    }
+
+    /** What stands before so many bytes that are not masked. */
+    static byte[] head(int opcode, int length) {
+        ByteBuffer head = ByteBuffer.allocate(headroom(false)).put((byte) (FINAL | opcode));
+        if (length < LENGTH_16) {
+            head.put((byte) length);
+        } else if (length <= 0xffff) {
+            head.put((byte) LENGTH_16).putShort((short) length);
+        } else {
+            head.put((byte) LENGTH_64).putLong(length);
+        }
+        return Arrays.copyOf(head.array(), head.position());
     }
 
     /** A Close, Ping or Pong. */

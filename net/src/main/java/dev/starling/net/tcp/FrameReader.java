@@ -18,10 +18,13 @@ final class FrameReader {
     private static final int MASKED = 0x80;
     private static final byte[] NOTHING = {};
 
-    /** Takes what was read. */
+    /** Takes what was read; called at most once in a call, but for the end of a message. */
     interface Sink {
         /** Bytes of the stream, lent; never empty. */
         void data(ByteBuffer piece);
+
+        /** A message is complete; a byte stream has no use for that. */
+        default void end(boolean text) {}
 
         void ping(byte[] payload);
 
@@ -30,12 +33,14 @@ final class FrameReader {
     }
 
     private final boolean masked;
+    private final boolean texts;
     private final Sink sink;
 
     private final byte[] head = new byte[HEAD_BYTES_MAX];
     private int headLength;
     private boolean inPayload;
     private boolean inMessage;
+    private boolean inText;
     private boolean closed;
     private long left;
     private int mask;
@@ -43,13 +48,19 @@ final class FrameReader {
 
     /** @param masked whether the frames come from a client, which masks them */
     FrameReader(boolean masked, Sink sink) {
+        this(masked, false, sink);
+    }
+
+    /** @param texts whether messages may be texts, too */
+    FrameReader(boolean masked, boolean texts, Sink sink) {
         this.masked = masked;
+        this.texts = texts;
         this.sink = sink;
     }
 
     /**
-     * Takes some bytes: the rest of a head, or as much of a payload as is there. Call until all are taken; the sink is
-     * called at most once a call. What follows a Close is skipped.
+     * Takes some bytes: the rest of a head, or as much of a payload as is there. Call until all are taken. What follows a
+     * Close is skipped.
      *
      * @param in is written to, since the mask is removed in place
      */
@@ -82,6 +93,7 @@ final class FrameReader {
         }
         inPayload = true;
         if (!isControl()) {
+            inText = (head[0] & 0x0f) == FrameHead.CONTINUATION ? inText : (head[0] & 0x0f) == FrameHead.TEXT;
             inMessage = (head[0] & FINAL) == 0;
         } else if (left > 0) {
             control = new byte[(int) left];
@@ -106,8 +118,13 @@ final class FrameReader {
         switch (opcode) {
             case FrameHead.CONTINUATION -> require(inMessage, "a continuation without a message");
             case FrameHead.BINARY -> require(!inMessage, "a message inside a message");
-            case FrameHead.TEXT ->
-                throw new FrameException(FrameException.UNSUPPORTED_DATA, "a text message; libp2p sends binary ones");
+            case FrameHead.TEXT -> {
+                if (!texts) {
+                    throw new FrameException(
+                            FrameException.UNSUPPORTED_DATA, "a text message; libp2p sends binary ones");
+                }
+                require(!inMessage, "a message inside a message");
+            }
             case FrameHead.CLOSE, FrameHead.PING, FrameHead.PONG -> {
                 require((head[0] & FINAL) != 0, "a control frame in fragments");
                 require((head[1] & 0x7f) <= FrameHead.CONTROL_BYTES_MAX, "a control frame of more than 125 bytes");
@@ -151,10 +168,14 @@ final class FrameReader {
         }
         in.position(in.position() + length);
         left -= length;
+        boolean complete = left == 0 && !inMessage;
         if (left == 0) {
             next();
         }
         sink.data(piece);
+        if (complete) {
+            sink.end(inText);
+        }
     }
 
     private void readControl(ByteBuffer in) throws FrameException {
@@ -185,6 +206,8 @@ final class FrameReader {
         } else if (opcode == FrameHead.CLOSE) {
             closed = true;
             close(payload);
+        } else if (opcode < CONTROL && !inMessage) {
+            sink.end(inText);
         }
     }
 

@@ -14,6 +14,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.WebQuestion;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -24,6 +25,8 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -335,6 +338,16 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
 
     /** Another program that shares its port, too, would not keep us from ours, and would get half of the connections. */
     private @Nullable Throwable taken(DriverLoop loop, LinkAddress wanted) {
+        if (loops.transport == Transport.NIO) {
+            // One that was registered keeps the port for a moment after it has closed: until its selector has looked.
+            try (java.nio.channels.ServerSocketChannel probe = java.nio.channels.ServerSocketChannel.open(
+                    wanted.ip().v4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6)) {
+                probe.bind(wanted.socket());
+                return null;
+            } catch (IOException problem) {
+                return problem;
+            }
+        }
         ServerSocketChannel probe = loops.transport.server(wanted.family());
         ChannelFuture registered = loop.io.register(probe).awaitUninterruptibly();
         Throwable problem = registered.cause() == null
@@ -356,6 +369,11 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
 
     private static PeerException closed() {
         return new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion question) {
+        return WebPage.fetch(question);
     }
 
     @Override

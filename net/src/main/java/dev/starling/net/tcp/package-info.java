@@ -13,7 +13,9 @@
  *                                                     Outbox: what was written and has not left
  * </pre>
  *
- * A channel's pipeline has one handler, behind Netty's of TLS where that is under a WebSocket. Each link is touched by its
+ * {@link dev.starling.net.tcp.WebConnection} is beside them: what a browser's page needs, with threads that wait, and the same frames and heads.
+ *
+ * <p>A channel's pipeline has one handler, behind Netty's of TLS where that is under a WebSocket. Each link is touched by its
  * loop only. WebSocket: RFC 6455 and the libp2p specification <i>websockets</i>; left out are extensions and subprotocols.
  */
 @NullMarked

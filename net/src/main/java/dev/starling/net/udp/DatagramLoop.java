@@ -101,7 +101,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     /**
      * Begins to run the machine; once. Returns when {@code onStart} has run, so that what it queued comes before
-     * whatever the caller does next.
+     * whatever the caller does next. One that somebody has closed in the meantime begins nothing.
      *
      * @param events takes what the machine tells, on the loop; must not block
      * @param onStart runs on the loop after the machine has learned of its sockets
@@ -113,7 +113,10 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             Runnable onStart,
             Consumer<? super Throwable> onFailure) {
         if (!begun.compareAndSet(false, true)) {
-            throw new IllegalStateException("the loop has been started or closed");
+            if (thread == null && closing) {
+                return;
+            }
+            throw new IllegalStateException("the loop has been started already");
         }
         Thread loop = new Thread(() -> run(machine, events, onStart, onFailure), name);
         loop.setDaemon(true);

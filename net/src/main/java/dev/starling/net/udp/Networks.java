@@ -8,8 +8,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -22,7 +20,8 @@ import java.util.function.Predicate;
  * @param scanNs how often the interfaces are looked at
  */
 public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, boolean ipv6, long scanNs) {
-    private static final long SCAN_NS = 10_000_000_000L;
+    /** Whoever comes into another network wants to be heard again within two seconds. */
+    private static final long SCAN_NS = 1_500_000_000L;
 
     /** All interfaces that are up and connect more than two machines; not loopback. */
     public static final Networks DEFAULT = new Networks(Networks::isShared, true, true, SCAN_NS);
@@ -72,18 +71,8 @@ public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, bool
         return subnets;
     }
 
-    /** Tells of them at once and after each look, on a thread of its own, until it is closed. */
+    /** Tells of them at once and after each look, on a thread that others share, until it is closed. */
     Watch watch(Consumer<? super List<LocalNetwork>> watcher) {
-        CountDownLatch over = new CountDownLatch(1);
-        Thread.ofVirtual().name("starling-networks").start(() -> {
-            try {
-                do {
-                    watcher.accept(now());
-                } while (!over.await(scanNs, TimeUnit.NANOSECONDS));
-            } catch (InterruptedException nobodyWantsToKnowAnyMore) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        return over::countDown;
+        return NetworkLooks.watch(this, watcher);
     }
 }

@@ -19,6 +19,9 @@ public final class EventStream {
     private static final long KEEP_ALIVE_MS = 5_000;
     private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
 
+    /** Takes the place of the last event. */
+    private static final byte[] END = new byte[0];
+
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Thread writer = Thread.currentThread();
     private long queuedBytes;
@@ -55,6 +58,13 @@ public final class EventStream {
         writer.interrupt();
     }
 
+    /** Ends it when all that waits has been written. Never waits. */
+    public void end() {
+        if (!queue.offer(END)) {
+            close();
+        }
+    }
+
     /** Whether nobody reads any more. */
     public boolean closed() {
         return closed;
@@ -67,6 +77,9 @@ public final class EventStream {
             out.flush();
             while (!closed) {
                 byte[] data = queue.poll(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS);
+                if (data != null && data.length == 0) {
+                    return;
+                }
                 if (data == null) {
                     out.write(COMMENT);
                 } else {

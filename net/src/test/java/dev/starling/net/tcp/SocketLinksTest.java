@@ -12,6 +12,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.Listening;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,26 @@ class SocketLinksTest {
     void epoll_is_used_where_native_code_is_permitted() {
         assertThat(ground.loops.transport).isEqualTo(Transport.EPOLL);
         assertThat(Transport.best(false)).isEqualTo(Transport.NIO);
+    }
+
+    @Test
+    void a_port_that_is_free_is_had_at_the_first_attempt() throws IOException {
+        Ground plain = new Ground(LinkOptions.DEFAULT.epoll(false));
+        SocketLinks links = plain.links();
+        try {
+            for (int attempt = 0; attempt < 20; attempt++) {
+                int free;
+                try (ServerSocket any = new ServerSocket(0)) {
+                    free = any.getLocalPort();
+                }
+                Multiaddr wanted = Multiaddr.parse("/ip4/0.0.0.0/tcp/" + free);
+                assertThat(links.listen(wanted, listener.acceptor()).addresses())
+                        .isNotEmpty();
+            }
+        } finally {
+            links.close();
+            plain.close();
+        }
     }
 
     @Test

@@ -109,6 +109,16 @@ class CloseTest {
     }
 
     @Test
+    void whoever_begins_one_that_somebody_has_closed_begins_nothing() {
+        TestLoop loop = new TestLoop();
+        loop.close();
+        loop.start((input, env) -> loop.events.add("began"));
+        loop.close();
+        assertThat(loop.events).isEmpty();
+        assertThat(loop.failures).isEmpty();
+    }
+
+    @Test
     void closing_from_the_loop_itself_does_not_wait_for_itself() throws InterruptedException {
         TestLoop loop = TestLoop.echo();
         loop.loop.onLoop(() -> {

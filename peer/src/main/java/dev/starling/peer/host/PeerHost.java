@@ -42,6 +42,11 @@ public final class PeerHost {
                             + " address or the option srp(false)");
         }
         this.driver = driver;
+        options.unusedAddress()
+                .ifPresent(address -> driver.warn(
+                        "nobody listens at " + address,
+                        "it is an address of the Stream Relay Protocol, without which this peer is opened; libp2p's are"
+                                + " like /ip4/0.0.0.0/tcp/4001"));
         peer = new StarlingPeer(identity, options, driver);
         outer = options.tracing().on() ? TracedPeer.of(peer, options.tracing()) : peer;
     }

@@ -142,7 +142,13 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
                 if (reason != null) {
                     throw new PeerException(PeerException.Code.CLOSED, "peer " + label() + " is closed: " + reason);
                 }
-                again = new StreamHost(new HostOptions(identity, options, AGENT), driver);
+                again = new StreamHost(
+                        new HostOptions(
+                                identity,
+                                options,
+                                AGENT,
+                                withSrp().map(SrpHost::door).stream().toList()),
+                        driver);
                 streamHost = again;
             }
             return again;
@@ -158,7 +164,8 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         if (!options.streamAddresses().isEmpty()
                 || !options.streamBootstrap().isEmpty()
                 || !options.protocols().isEmpty()
-                || options.mdns()) {
+                || options.mdns()
+                || !options.portLease().isZero()) {
             streams().listen();
         }
     }

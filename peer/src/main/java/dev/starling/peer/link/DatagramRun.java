@@ -10,7 +10,10 @@ import java.util.SortedMap;
  * @param <C> the machine's commands
  */
 public interface DatagramRun<C> extends AutoCloseable {
-    /** Begins to run the machine; once. Returns when it has been told of its first sockets. */
+    /**
+     * Begins to run the machine; once. Returns when it has been told of its first sockets, or at once where the run has been
+     * closed in the meantime.
+     */
     void begin();
 
     /**

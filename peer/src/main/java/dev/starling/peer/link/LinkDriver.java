@@ -5,6 +5,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import java.net.URI;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -44,6 +45,26 @@ public interface LinkDriver extends Transport, AutoCloseable {
         home().execute(() ->
                 answer.accept(new DnsaddrOutput.Done(List.of(), List.of(address + ": this world knows no names"))));
         return () -> {};
+    }
+
+    /**
+     * Begins a conversation in texts.
+     *
+     * @param server {@code ws://} or {@code wss://}
+     * @throws dev.starling.peer.PeerException UNSUPPORTED in a world without such servers, BAD_ADDRESS
+     */
+    default TextLink converse(URI server, TextLink.Handler handler) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no WebSocket servers");
+    }
+
+    /**
+     * Gets what stands at an address of the web; waits for it, so not on a loop.
+     *
+     * @throws dev.starling.peer.PeerException UNSUPPORTED in a world without a web, BAD_ADDRESS, UNREACHABLE, PROTOCOL for another
+     *     answer than the wanted one, TOO_LARGE
+     */
+    default byte[] fetch(WebQuestion question) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no web");
     }
 
     /**

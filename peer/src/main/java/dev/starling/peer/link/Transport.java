@@ -11,6 +11,9 @@ public interface Transport {
     /** Whether it can dial such an address, and listen there. */
     boolean dials(Multiaddr address);
 
+    /** Loads what connections there need, so that the first one does not wait for it. May wait: not on a loop. */
+    default void prepare(Multiaddr address) {}
+
     /**
      * Listens; returns when others can connect.
      *
@@ -39,6 +42,14 @@ public interface Transport {
      * where both sides can dial it is his or ours, otherwise his, which whoever listens gets.
      */
     default Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dialFromOwnPort(address, connected, failure);
+    }
+
+    /**
+     * As {@link #dial}, but from just this port, which is free: routers let in there whom we dial, since something has passed both ways
+     * before.
+     */
+    default Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromOwnPort(address, connected, failure);
     }
 

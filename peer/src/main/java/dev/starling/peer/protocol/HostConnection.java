@@ -9,6 +9,12 @@ public interface HostConnection extends Connection {
     /** Where its streams live. */
     LinkLoop loop();
 
+    /** What passes on it. */
+    Traffic traffic();
+
+    /** Gone without farewell: what uses its streams is told so, with this as the reason where there is none yet. On {@link #loop()}. */
+    void abort(String code, String reason);
+
     /** Whether the other side has said that it speaks this protocol. From any thread. */
     boolean speaks(String protocol);
 

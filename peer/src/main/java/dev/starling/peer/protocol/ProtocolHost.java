@@ -12,7 +12,10 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.TextLink;
 import dev.starling.peerstore.PeerBook;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +72,9 @@ public interface ProtocolHost {
      */
     void reachedAt(String way, List<Multiaddr> addresses);
 
+    /** What this peer listens to beside streams. */
+    List<DatagramDoor> doors();
+
     /** Whether connections with this peer are spared when there are too many; others may want the same under another name. */
     void protect(PeerId peer, String reason, boolean wanted);
 
@@ -83,6 +89,9 @@ public interface ProtocolHost {
 
     /** Whether this host has a way to dial such an address. */
     boolean dials(Multiaddr address);
+
+    /** Whether this host can dial such an address, once all that this needs is loaded. May wait: not on a loop. */
+    boolean prepares(Multiaddr address);
 
     /** Connections that are secure and kept, oldest first. */
     List<HostConnection> connections();
@@ -105,6 +114,22 @@ public interface ProtocolHost {
     void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer);
 
     /**
+     * As {@link #connectDirectly}, from a port that is free now and has been used to talk to this address: what is between lets answers
+     * in there.
+     */
+    void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer);
+
+    /**
+     * Listens at a further address, of which nobody is told. May wait: not on a loop.
+     *
+     * @throws PeerException as {@link dev.starling.peer.link.Transport#listen}
+     */
+    Listening listen(Multiaddr address);
+
+    /** Runs something that may wait, on a thread of its own. */
+    void apart(String name, Runnable task);
+
+    /**
      * Whether strangers reach a peer at just this address: dials it from a port on which nobody listens. The connection is none of those
      * that others are given, and is closed by whoever asked.
      */
@@ -119,7 +144,19 @@ public interface ProtocolHost {
     Dialing meet(Multiaddr address, Dialing.Failure failure);
 
     /**
-     * A plain byte stream, for talk with somebody who is no peer, such as a router.
+     * Takes plain byte streams at a further address, of which nobody is told. May wait: not on a loop.
+     *
+     * @throws PeerException as {@link dev.starling.peer.link.Transport#listen}
+     */
+    Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor);
+
+    /**
+     * Begins a conversation in texts with a server, as {@link dev.starling.peer.link.LinkDriver#converse}.
+     */
+    TextLink converse(URI server, TextLink.Handler handler);
+
+    /**
+     * A plain byte stream, for talk with somebody who is no peer, such as a router; the address may begin with a name.
      *
      * @return by which the attempt is given up
      */

@@ -25,6 +25,8 @@ import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import dev.starling.srp.SrpCommand;
@@ -60,6 +62,9 @@ public final class SrpHost {
     private final KeptState kept;
     private final @Nullable PacketSpans spans;
     private final Pending<Reachability> ready;
+    /** As it was last found out. */
+    private volatile @Nullable Reachability reachability;
+
     private final WaitPoint linksChanged;
     private final AtomicLong tokens = new AtomicLong();
     /** By cluster and subcluster id: the same secret under two names makes two groups. */
@@ -70,6 +75,7 @@ public final class SrpHost {
     /** Null until it is open. */
     private volatile @Nullable DatagramRun<SrpCommand> running;
 
+    private @Nullable List<LocalNetwork> networks;
     private volatile int links;
     private volatile @Nullable String closedBecause;
 
@@ -110,6 +116,16 @@ public final class SrpHost {
         running = run;
         start();
         run.begin();
+        driver.datagrams().networks(this::look);
+    }
+
+    /** Which networks this machine is in, every now and then; on a thread of the world, until the peer is closed. */
+    private void look(List<LocalNetwork> now) {
+        List<LocalNetwork> before = networks;
+        networks = now;
+        if (before != null && !now.equals(before) && !now.isEmpty()) {
+            run().command(new SrpCommand.Moved());
+        }
     }
 
     private DatagramRun<SrpCommand> run() {
@@ -174,6 +190,21 @@ public final class SrpHost {
             throw new PeerException(
                     PeerException.Code.BUSY, "the command queue of peer " + label + " is full; try again later");
         }
+    }
+
+    /** The main socket, as a router may let strangers in to it. */
+    public DatagramDoor door() {
+        return new DatagramDoor() {
+            @Override
+            public Endpoint local() {
+                return localEndpoint();
+            }
+
+            @Override
+            public void mapped(Optional<Endpoint> outer) {
+                run().command(new SrpCommand.Mapped(outer.orElse(null)));
+            }
+        };
     }
 
     /** Where the main socket is bound. */
@@ -267,7 +298,7 @@ public final class SrpHost {
         for (SrpMachine.Link link : srp.links()) {
             found.add(linkOf(link));
         }
-        Reachability own = ready.isDone() ? ready.await(Duration.ZERO).orElse(null) : null;
+        Reachability own = reachability;
         return new PeerStatus(
                 natName(own == null ? NatType.UNKNOWN : own.natType()),
                 List.copyOf(found),
@@ -309,7 +340,10 @@ public final class SrpHost {
     public void onEvent(SrpEvent event) {
         kept.onEvent(event);
         switch (event) {
-            case SrpEvent.Ready(NatType type, Endpoint endpoint) -> ready.complete(new Reachability(type, endpoint));
+            case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
+                reachability = new Reachability(type, endpoint);
+                ready.complete(new Reachability(type, endpoint));
+            }
             case SrpEvent.Connected connected -> countLinks();
             case SrpEvent.Disconnected disconnected -> countLinks();
             case SrpEvent.Joined joined -> {}

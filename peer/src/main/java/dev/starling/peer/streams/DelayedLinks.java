@@ -14,6 +14,8 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
+import java.net.URI;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -27,6 +29,11 @@ record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
     @Override
     public boolean dials(Multiaddr address) {
         return links.dials(address);
+    }
+
+    @Override
+    public void prepare(Multiaddr address) {
+        links.prepare(address);
     }
 
     @Override
@@ -51,6 +58,11 @@ record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
     }
 
     @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromPort(port, address, connected, failure);
+    }
+
+    @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return links.meet(address, connected, failure);
     }
@@ -64,6 +76,11 @@ record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
         DelayedLink held = new DelayedLink(link, delay);
         held.serve(acceptor.accepted(held));
         return held;
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return links.converse(server, handler);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.WantedStreams.Wanted;
 import dev.starling.peer.streams.buffer.Backlog;
 import dev.starling.peer.streams.share.Shares;
@@ -129,6 +130,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
             later.add(input);
             return;
         }
+        outflow.given(input);
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
@@ -164,6 +166,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public void received(ByteBuffer data) {
         inBatch = true;
+        traffic().heard();
         give(new ConnectionInput.FromBelow(data));
     }
 
@@ -206,9 +209,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public void closed(String code, String reason) {
         outflow.closed();
-        if (closeCode == null) {
-            over(code, reason);
-        }
+        over(code, reason);
         gone = true;
         alarm.stop();
         departure.closed();
@@ -261,6 +262,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     private void data(long stream, ByteBuffer data) {
+        traffic().heard();
         StreamUser user = users.get(stream);
         if (user == null) {
             later.add(new ConnectionInput.Consumed(stream, data.remaining()));
@@ -414,8 +416,13 @@ final class HostedConnection implements HostConnection, LinkHandler {
         loop().execute(() -> users.applications().forEach(HostedStream::stopWaiting));
     }
 
-    /** Gone without farewell, with this as the reason where there is none yet. */
-    void abort(String code, String reason) {
+    @Override
+    public Traffic traffic() {
+        return outflow.traffic;
+    }
+
+    @Override
+    public void abort(String code, String reason) {
         over(code, reason);
         link.abort();
     }
@@ -454,10 +461,6 @@ final class HostedConnection implements HostConnection, LinkHandler {
             throw new IllegalStateException("connection " + number + " is not secure yet");
         }
         return channel;
-    }
-
-    boolean isSecured() {
-        return secured != null;
     }
 
     /** Whether it is over already; on the home loop a stale answer is harmless, since {@link ConnectionFate#over} follows. */
@@ -566,7 +569,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public Duration ping(Duration timeout) {
-        return host.pinger().ping(this, timeout);
+        return host.protocols().joined(Pinger.class).orElseThrow().ping(this, timeout);
     }
 
     @Override

@@ -24,16 +24,13 @@ final class Identifying implements HostProtocol {
     private static final long PUSH_AGAIN_NS = 250_000_000L;
 
     private final SelfDescription self;
-    private final OpenedRecords records = new OpenedRecords();
+    private final OpenedRecords records;
     private volatile @Nullable ProtocolHost host;
 
-    Identifying(SelfDescription self) {
+    /** @param records takes those whose signatures hold */
+    Identifying(SelfDescription self, OpenedRecords records) {
         this.self = self;
-    }
-
-    /** Those whose signatures hold. */
-    OpenedRecords records() {
-        return records;
+        this.records = records;
     }
 
     @Override

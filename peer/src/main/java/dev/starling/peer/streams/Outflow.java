@@ -3,6 +3,8 @@ package dev.starling.peer.streams;
 import dev.starling.core.Env;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.Traffic;
+import dev.starling.swarm.ConnectionInput;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ final class Outflow {
     /** How long the last bytes may wait for a side that takes nothing. */
     private static final long STANDSTILL_NS = 10_000_000_000L;
 
+    /** Of both directions. */
+    final Traffic traffic;
+
     private final Link link;
     /** Runs while we are ending and the other side has not ended. */
     private LinkLoop.@Nullable Timer farewell;
@@ -28,6 +33,16 @@ final class Outflow {
 
     Outflow(Link link) {
         this.link = link;
+        traffic = new Traffic(link.loop());
+    }
+
+    /** The connection's machine is about to get this. */
+    void given(ConnectionInput input) {
+        if (input instanceof ConnectionInput.Write(long stream, ByteBuffer data, int headroomBytes)) {
+            traffic.wrote(data.remaining());
+        } else if (input instanceof ConnectionInput.Open) {
+            traffic.wrote(0);
+        }
     }
 
     void write(ByteBuffer data) {
@@ -88,6 +103,7 @@ final class Outflow {
 
     /** The link is closed. */
     void closed() {
+        traffic.end();
         LinkLoop.Timer timer = farewell;
         if (timer != null) {
             timer.at(Env.NEVER);

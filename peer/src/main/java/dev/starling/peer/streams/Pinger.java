@@ -1,8 +1,10 @@
 package dev.starling.peer.streams;
 
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -12,8 +14,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * who asks while another waits for his answer comes after him, on the same stream. Safe to use from any thread.
  */
 final class Pinger implements HostProtocol {
-    private final LongSupplier nowNs;
+    private static final int WORD_BYTES = 8;
+
+    private final LinkLoop home;
     private final Supplier<WaitPoint> waitPoint;
-    private final IntFunction<byte[]> random;
     /** Of connections on which somebody asks. */
     private final Map<HostedConnection, Line> lines = new HashMap<>();
 
@@ -46,14 +47,12 @@ final class Pinger implements HostProtocol {
     }
 
     /**
-     * @param nowNs the world's clock
+     * @param home the host's clock and chance
      * @param waitPoint new places to wait
-     * @param random so many random bytes
      */
-    Pinger(LongSupplier nowNs, Supplier<WaitPoint> waitPoint, IntFunction<byte[]> random) {
-        this.nowNs = nowNs;
+    Pinger(LinkLoop home, Supplier<WaitPoint> waitPoint) {
+        this.home = home;
         this.waitPoint = waitPoint;
-        this.random = random;
     }
 
     @Override
@@ -63,13 +62,13 @@ final class Pinger implements HostProtocol {
 
     /** One round trip; the time spent in line belongs to the timeout and not to the result. */
     Duration ping(HostedConnection connection, Duration timeout) {
-        long beganNs = nowNs.getAsLong();
+        long beganNs = home.nowNs();
         long self = numbers.incrementAndGet();
         Line line = join(connection);
         boolean mine = false;
         try {
             mine = line.free.await(() -> isTurnOf(line, self), timeout);
-            Duration left = timeout.minusNanos(nowNs.getAsLong() - beganNs);
+            Duration left = timeout.minusNanos(home.nowNs() - beganNs);
             if (!mine || !left.isPositive()) {
                 throw new PeerException(
                         PeerException.Code.TIMEOUT,
@@ -134,12 +133,12 @@ final class Pinger implements HostProtocol {
 
     private Duration ask(HostedConnection connection, Line line, Stream stream, Duration timeout) {
         try {
-            byte[] question = random.apply(PingResponder.PING_BYTES);
+            byte[] question = randomBytes(PingResponder.PING_BYTES, timeout);
             stream.timeout(timeout);
-            long sentNs = nowNs.getAsLong();
+            long sentNs = home.nowNs();
             stream.write(question);
             byte[] answer = stream.readExactly(question.length);
-            long rttNs = nowNs.getAsLong() - sentNs;
+            long rttNs = home.nowNs() - sentNs;
             if (!Arrays.equals(question, answer)) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL, connection.remote() + " answered a ping with other bytes");
@@ -150,5 +149,21 @@ final class Pinger implements HostProtocol {
             stream.reset();
             throw e;
         }
+    }
+
+    private byte[] randomBytes(int bytes, Duration timeout) {
+        Pending<byte[]> made = new Pending<>(waitPoint.get());
+        home.execute(() -> {
+            byte[] random = new byte[bytes];
+            for (int at = 0; at < bytes; at += WORD_BYTES) {
+                long word = home.random().nextLong();
+                for (int i = at; i < Math.min(bytes, at + WORD_BYTES); i++, word >>>= 8) {
+                    random[i] = (byte) word;
+                }
+            }
+            made.complete(random);
+        });
+        return made.await(timeout)
+                .orElseThrow(() -> new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
     }
 }

@@ -13,11 +13,15 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peerstore.PeerBook;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +60,11 @@ record ProtocolDoor(
     }
 
     @Override
+    public List<DatagramDoor> doors() {
+        return host.doors();
+    }
+
+    @Override
     public void protect(PeerId peer, String reason, boolean wanted) {
         host.tag(peer, reason, 0, wanted);
     }
@@ -76,6 +85,15 @@ record ProtocolDoor(
     }
 
     @Override
+    public boolean prepares(Multiaddr address) {
+        if (!links.dials(address)) {
+            return false;
+        }
+        links.prepare(address);
+        return true;
+    }
+
+    @Override
     public List<HostConnection> connections() {
         return List.copyOf(swarm.kept());
     }
@@ -87,7 +105,16 @@ record ProtocolDoor(
 
     @Override
     public void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer) {
-        links.dialFrom(meeting ? Transports.Port.OWN : Transports.Port.ANY, to);
+        connectFrom(meeting ? Transports.From.LISTENING : Transports.From.ANY, peer, to, timeout, answer);
+    }
+
+    @Override
+    public void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
+        connectFrom(new Transports.From.Port(port), peer, List.of(to), timeout, answer);
+    }
+
+    private void connectFrom(Transports.From from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
+        links.dialFrom(from, to);
         ask(peer, to, true, timeout, new Answer() {
             @Override
             public void connected(HostConnection connection) {
@@ -139,8 +166,30 @@ record ProtocolDoor(
     }
 
     @Override
+    public Listening listen(Multiaddr address) {
+        return links.listen(address, swarm::incoming);
+    }
+
+    @Override
+    public void apart(String name, Runnable task) {
+        driver.spawn(name, () -> guarded(task));
+    }
+
+    @Override
     public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.dialFromAnyPort(address, connected, failure);
+        return Naming.isNamed(address)
+                ? NamedDialing.begin(links, home, address, connected, failure)
+                : links.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
+        return links.listen(address, acceptor);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return links.converse(server, handler);
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.streams.known.OpenedRecords;
@@ -48,7 +49,6 @@ public final class StreamHost implements AutoCloseable {
     /** For what protocols say to others than peers at the end. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
-    private static final int RANDOM_SEED_BYTES = 8;
     private static final List<String> SECURITY = List.of("noise", "tls");
 
     private final HostOptions options;
@@ -62,14 +62,13 @@ public final class StreamHost implements AutoCloseable {
 
     private final OwnAddresses own;
     private final SelfDescription self;
-    private final Identifying identifying;
-    private final Pinger pinger;
     private final SwarmRun swarm;
     private final WaitPoint changed;
     private final Failures failures;
     private final StreamHandlers handlers;
     private final AtomicLong undelivered = new AtomicLong();
     private final VerifiedProofs verified = new VerifiedProofs();
+    private final OpenedRecords records = new OpenedRecords();
     private final Credentials credentials;
     private volatile @Nullable LocalDiscovery discovery;
     private volatile boolean closed;
@@ -92,16 +91,13 @@ public final class StreamHost implements AutoCloseable {
         own = new OwnAddresses(links.home(), options.set().announced(), this::addressesChanged);
         credentials = new Credentials(options.identity(), verified);
         self = new SelfDescription(options.identity(), options.agent());
-        identifying = new Identifying(self);
         changed = driver.waitPoint();
         failures = new Failures(driver, links.home()::nowNs);
         handlers = new StreamHandlers(driver, failures, this::count);
         swarm = new SwarmRun(this, links, options);
-        pinger = new Pinger(links.home()::nowNs, driver::waitPoint, this::randomBytes);
         protocols = new HostProtocols(links, links.home()::execute, this::protocolFailed);
         door = new ProtocolDoor(this, options.identity(), links.home(), links, driver, swarm);
-        protocols.add(identifying, door);
-        protocols.add(pinger, door);
+        FirstProtocols.of(self, records, links.home(), driver).forEach(protocol -> protocols.add(protocol, door));
         options.set().protocols().forEach(protocol -> protocols.add(protocol, door));
         options.set().brought().forEach(this::bring);
         protocolsChanged();
@@ -163,6 +159,10 @@ public final class StreamHost implements AutoCloseable {
             begun.addresses(own.bound());
         }
         protocols.hostChanged();
+    }
+
+    List<DatagramDoor> doors() {
+        return options.doors();
     }
 
     OwnAddresses own() {
@@ -353,10 +353,6 @@ public final class StreamHost implements AutoCloseable {
         return OPEN_TIMEOUT;
     }
 
-    Pinger pinger() {
-        return pinger;
-    }
-
     Transports transports() {
         return links;
     }
@@ -365,9 +361,9 @@ public final class StreamHost implements AutoCloseable {
         return protocols;
     }
 
-    /** The records that identify has opened. */
+    /** Signed records of others, each opened once. */
     OpenedRecords records() {
-        return identifying.records();
+        return records;
     }
 
     /** Which state of this host others are told of now. */
@@ -448,21 +444,5 @@ public final class StreamHost implements AutoCloseable {
     /** Somebody may wait for the set of connections to change. */
     void connectionsChanged() {
         changed.signal();
-    }
-
-    private byte[] randomBytes(int bytes) {
-        Pending<byte[]> made = new Pending<>(driver.waitPoint());
-        links.home().execute(() -> {
-            byte[] random = new byte[bytes];
-            for (int at = 0; at < bytes; at += RANDOM_SEED_BYTES) {
-                long word = links.home().random().nextLong();
-                for (int i = at; i < Math.min(bytes, at + RANDOM_SEED_BYTES); i++, word >>>= 8) {
-                    random[i] = (byte) word;
-                }
-            }
-            made.complete(random);
-        });
-        return made.await(OPEN_TIMEOUT)
-                .orElseThrow(() -> new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
     }
 }

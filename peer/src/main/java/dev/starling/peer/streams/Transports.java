@@ -12,7 +12,9 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,19 +26,26 @@ import java.util.function.Consumer;
 
 /** All ways in which a host connects: those of its protocols first, then its world's. */
 final class Transports implements LinkDriver {
-    /** From where to dial. */
-    enum Port {
+    /** From which port to dial. */
+    sealed interface From {
+        From LISTENING = new Listens();
+        From ANY = new Any();
+
         /** One on which we listen. */
-        OWN,
+        record Listens() implements From {}
+
         /** One on which we do not. */
-        ANY
+        record Any() implements From {}
+
+        /** Just this one. */
+        record Port(int number) implements From {}
     }
 
     private final LinkDriver world;
     private final List<Transport> others = new CopyOnWriteArrayList<>();
 
     private final BiConsumer<String, RuntimeException> failed;
-    private final Map<Multiaddr, Port> ports = new ConcurrentHashMap<>();
+    private final Map<Multiaddr, From> ports = new ConcurrentHashMap<>();
 
     /** @param failed told of what transports of protocols throw */
     Transports(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
@@ -84,6 +93,11 @@ final class Transports implements LinkDriver {
     }
 
     @Override
+    public void prepare(Multiaddr address) {
+        taking(address).prepare(address);
+    }
+
+    @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         return taking(address).listen(address, acceptor);
     }
@@ -104,13 +118,14 @@ final class Transports implements LinkDriver {
         }
         // The world wants a place; whom others are to lead to may stand behind it, as with a relay.
         Multiaddr place = address.withoutPeerId().orElse(address);
-        Port from = ports.get(place);
+        From from = ports.get(place);
         if (from == null) {
             return world.dial(place, connected, failure);
         }
         return switch (from) {
-            case OWN -> world.dialFromOwnPort(place, connected, failure);
-            case ANY -> world.dialFromAnyPort(place, connected, failure);
+            case From.Listens() -> world.dialFromOwnPort(place, connected, failure);
+            case From.Any() -> world.dialFromAnyPort(place, connected, failure);
+            case From.Port(int number) -> world.dialFromPort(number, place, connected, failure);
         };
     }
 
@@ -121,7 +136,7 @@ final class Transports implements LinkDriver {
     }
 
     /** From now on these are dialed from such a port. */
-    void dialFrom(Port port, List<Multiaddr> to) {
+    void dialFrom(From port, List<Multiaddr> to) {
         places(to).forEach(place -> ports.put(place, port));
     }
 
@@ -136,7 +151,7 @@ final class Transports implements LinkDriver {
                 && remote.endpoint()
                         .map(Endpoint::ip)
                         .filter(ip -> ports.entrySet().stream()
-                                .anyMatch(one -> one.getValue() == Port.OWN
+                                .anyMatch(one -> one.getValue() instanceof From.Listens
                                         && one.getKey()
                                                 .endpoint()
                                                 .map(Endpoint::ip)
@@ -150,6 +165,11 @@ final class Transports implements LinkDriver {
     }
 
     @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialFromPort(port, address.withoutPeerId().orElse(address), connected, failure);
+    }
+
+    @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.meet(address.withoutPeerId().orElse(address), connected, failure);
     }
@@ -158,6 +178,11 @@ final class Transports implements LinkDriver {
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return world.converse(server, handler);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.starling.sim.link;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
@@ -10,6 +11,7 @@ import dev.starling.sim.tcp.TcpHost;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Where the byte streams of one peer begin and end: its host in the simulated network. */
 public interface LinkPlace {
@@ -22,6 +24,13 @@ public interface LinkPlace {
 
     TcpHost tcp();
 
+    /** The same over UDP, as QUIC has it; null in a world without. */
+    @Nullable
+    TcpHost quic();
+
+    /** Sends a datagram without meaning, by which routers let in answers. */
+    void noise(int port, Endpoint to);
+
     /** A random stream of the simulation's seed. */
     SplittableRandom random(String purpose, long number);
 
@@ -32,6 +41,9 @@ public interface LinkPlace {
     void linkClosed();
 
     Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer);
+
+    /** Servers that are talked to in texts. */
+    SimTexts texts();
 
     /** Datagrams of this host beside those of the peer. */
     Datagrams datagrams();

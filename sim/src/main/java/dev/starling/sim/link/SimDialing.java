@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.sim.tcp.TcpConnection;
+import dev.starling.sim.tcp.TcpHost;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +49,10 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         } else {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
-            connection = driver.tcp().connect(from, to.endpoint(), this);
+            TcpHost host = driver.host(to.over());
+            connection = host.connect(from, to.endpoint(), this);
             if (connection == null && from != 0) {
-                connection = driver.tcp().connect(0, to.endpoint(), this);
+                connection = host.connect(0, to.endpoint(), this);
             }
             if (connection == null) {
                 failed("no-port");
@@ -88,8 +90,19 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
             done = true;
             driver.forget(this);
             driver.counts().failed(code);
-            failure.failed(code, "cannot connect to " + address + ": " + code);
+            failure.failed(code, "cannot connect to " + address + ": " + code + hint(code));
         }
+    }
+
+    /** Who moves a program from one machine into the simulation meets this first. */
+    private String hint(String code) {
+        boolean own = code.equals("refused")
+                && TcpAddress.of(address)
+                        .filter(to -> to.endpoint().ip().isLoopback())
+                        .isPresent();
+        return own
+                ? "; each simulated peer has a host and a loopback of its own, so listen at 0.0.0.0 to be reached by others"
+                : "";
     }
 
     @Override

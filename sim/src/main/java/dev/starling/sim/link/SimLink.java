@@ -1,5 +1,6 @@
 package dev.starling.sim.link;
 
+import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
@@ -80,12 +81,17 @@ public final class SimLink implements Link, TcpUser {
 
     @Override
     public Multiaddr localAddress() {
-        return new TcpAddress(connection.local, webSocket).multiaddr();
+        return address(connection.local);
     }
 
     @Override
     public Multiaddr remoteAddress() {
-        return new TcpAddress(connection.remote, webSocket).multiaddr();
+        return address(connection.remote);
+    }
+
+    private Multiaddr address(Endpoint at) {
+        TcpAddress.Over plain = connection.host.host.datagrams() ? TcpAddress.Over.QUIC : TcpAddress.Over.TCP;
+        return new TcpAddress(at, webSocket ? TcpAddress.Over.WEB_SOCKET : plain).multiaddr();
     }
 
     @Override

@@ -16,13 +16,16 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
 import dev.starling.peer.local.LocalSearch;
 import dev.starling.sim.tcp.TcpHost;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -39,6 +42,7 @@ public final class SimLinkDriver implements LinkDriver {
     private final LinkPlace place;
     private final VirtualTime time;
     private final TcpHost tcp;
+    private final @Nullable TcpHost quic;
     private final SimLinkLoop loop;
     /** The loops of links, in turn; none where they share the peer's. */
     private final List<SimLinkLoop> loops = new ArrayList<>(0);
@@ -55,6 +59,7 @@ public final class SimLinkDriver implements LinkDriver {
         this.place = place;
         time = place.time();
         tcp = place.tcp();
+        quic = place.quic();
         loop = new SimLinkLoop(time, place.random("links", place.number()));
         if (place.loopLagNs() > 0) {
             loop.late(lag());
@@ -84,8 +89,15 @@ public final class SimLinkDriver implements LinkDriver {
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
     }
 
-    public TcpHost tcp() {
-        return tcp;
+    /** Who makes such connections. */
+    public TcpHost host(TcpAddress.Over over) {
+        TcpHost udp = quic;
+        return over == TcpAddress.Over.QUIC && udp != null ? udp : tcp;
+    }
+
+    /** An address that is spoken here. */
+    private Optional<TcpAddress> spoken(Multiaddr address) {
+        return TcpAddress.of(address).filter(to -> to.over() != TcpAddress.Over.QUIC || quic != null);
     }
 
     /**
@@ -95,14 +107,17 @@ public final class SimLinkDriver implements LinkDriver {
      */
     private int portTowards(TcpAddress to) {
         IpAddress ip = to.endpoint().ip();
+        if (to.over() == TcpAddress.Over.QUIC) {
+            return ownPort(to);
+        }
         if (to.webSocket() || ip.isLoopback() || ip.isPrivate() || !place.ip().isPrivate()) {
             return 0;
         }
-        return ownPort();
+        return ownPort(to);
     }
 
-    private int ownPort() {
-        return listening.stream().mapToInt(SimListening::plainPort).max().orElse(0);
+    private int ownPort(TcpAddress to) {
+        return listening.stream().mapToInt(one -> one.port(to.over())).max().orElse(0);
     }
 
     public LinkCounts counts() {
@@ -115,8 +130,13 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return place.texts().converse(loop, server, handler);
+    }
+
+    @Override
     public boolean dials(Multiaddr address) {
-        return TcpAddress.of(address).isPresent();
+        return spoken(address).isPresent();
     }
 
     @Override
@@ -124,7 +144,7 @@ public final class SimLinkDriver implements LinkDriver {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the peer is closed: no listening on " + address);
         }
-        TcpAddress wanted = TcpAddress.of(address)
+        TcpAddress wanted = spoken(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS, "cannot listen on " + address + ": " + unknown(address)));
         IpAddress ip = wanted.endpoint().ip();
@@ -132,8 +152,8 @@ public final class SimLinkDriver implements LinkDriver {
         if (!all && !ip.isLoopback() && !ip.equals(place.ip())) {
             throw cannotBind(address, "the host's address is " + place.ip());
         }
-        SimListening made = new SimListening(this, acceptor, wanted.webSocket());
-        int port = tcp.listen(all ? null : ip, wanted.endpoint().port(), made);
+        SimListening made = new SimListening(this, acceptor, host(wanted.over()), wanted.over());
+        int port = host(wanted.over()).listen(all ? null : ip, wanted.endpoint().port(), made);
         if (port < 0) {
             throw cannotBind(address, "the port is taken");
         }
@@ -159,7 +179,22 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort());
+        return dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to));
+    }
+
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, connected, failure, to -> port);
+    }
+
+    /** Over UDP one dials, and the other opens his router for him. */
+    @Override
+    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Optional<TcpAddress> from = spoken(address).filter(to -> to.over() == TcpAddress.Over.QUIC);
+        return from.isEmpty()
+                ? dialFromOwnPort(address, connected, failure)
+                : new SimOpening(
+                        time, () -> place.noise(ownPort(from.get()), from.get().endpoint()));
     }
 
     @Override
@@ -171,7 +206,7 @@ public final class SimLinkDriver implements LinkDriver {
             Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TcpAddress> port) {
         SimDialing attempt = new SimDialing(this, address, connected, failure, port);
         dialing.add(attempt);
-        time.soon(() -> attempt.begin(closed, TcpAddress.of(address).orElse(null)));
+        time.soon(() -> attempt.begin(closed, spoken(address).orElse(null)));
         return attempt;
     }
 
@@ -220,7 +255,12 @@ public final class SimLinkDriver implements LinkDriver {
         if (begun != null) {
             time.now(begun::close);
         }
-        end(tcp::close);
+        end(() -> {
+            tcp.close();
+            if (quic != null) {
+                quic.close();
+            }
+        });
     }
 
     /** Ends without telling anybody else. */
@@ -229,7 +269,12 @@ public final class SimLinkDriver implements LinkDriver {
         if (begun != null) {
             begun.kill();
         }
-        end(tcp::crash);
+        end(() -> {
+            tcp.crash();
+            if (quic != null) {
+                quic.crash();
+            }
+        });
     }
 
     private void end(Happening ending) {

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class SimListening implements Listening, TcpHost.Listener {
     private final SimLinkDriver driver;
     private final LinkAcceptor acceptor;
-    private final boolean webSocket;
+    private final TcpHost host;
+    private final TcpAddress.Over over;
     private @Nullable Endpoint at;
 
-    public SimListening(SimLinkDriver driver, LinkAcceptor acceptor, boolean webSocket) {
+    public SimListening(SimLinkDriver driver, LinkAcceptor acceptor, TcpHost host, TcpAddress.Over over) {
         this.driver = driver;
         this.acceptor = acceptor;
-        this.webSocket = webSocket;
+        this.host = host;
+        this.over = over;
     }
 
     public void bound(Endpoint endpoint) {
@@ -29,7 +31,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
     @Override
     public void accepted(TcpConnection connection) {
         SimLink link = new SimLink(driver, connection);
-        if (webSocket) {
+        if (over == TcpAddress.Over.WEB_SOCKET) {
             link.webSocket();
             link.handler(WsUpgrade.listener(link, () -> serve(link)));
         } else {
@@ -42,16 +44,16 @@ public final class SimListening implements Listening, TcpHost.Listener {
         link.serve(acceptor);
     }
 
-    /** The port, unless it is one for WebSockets; 0 for none. */
-    public int plainPort() {
+    /** The port, if it is one for this; 0 for none. */
+    public int port(TcpAddress.Over wanted) {
         Endpoint bound = at;
-        return webSocket || bound == null ? 0 : bound.port();
+        return over != wanted || bound == null ? 0 : bound.port();
     }
 
     @Override
     public List<Multiaddr> addresses() {
         Endpoint bound = at;
-        return bound == null ? List.of() : List.of(new TcpAddress(bound, webSocket).multiaddr());
+        return bound == null ? List.of() : List.of(new TcpAddress(bound, over).multiaddr());
     }
 
     @Override
@@ -59,7 +61,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
         Endpoint bound = at;
         if (bound != null) {
             at = null;
-            driver.tcp().unlisten(bound.port());
+            host.unlisten(bound.port());
             driver.forget(this);
         }
     }

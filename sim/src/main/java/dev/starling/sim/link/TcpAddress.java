@@ -5,37 +5,55 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/**
- * {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}.
- *
- * @param webSocket whether a WebSocket is opened over the connection
- */
-public record TcpAddress(Endpoint endpoint, boolean webSocket) {
-    private static final int TCP = 2;
+/** {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}, or {@code /ip4|ip6/…/udp/…/quic-v1}. */
+public record TcpAddress(Endpoint endpoint, Over over) {
+    /** What carries the bytes. */
+    public enum Over {
+        TCP,
+        WEB_SOCKET,
+        QUIC
+    }
+
+    private static final int PORT = 2;
     private static final Multiaddr WS = Multiaddr.parse("/ws");
+    private static final Multiaddr QUIC = Multiaddr.parse("/quic-v1");
 
     /** Empty for addresses of other kinds. */
     public static Optional<TcpAddress> of(Multiaddr address) {
-        List<Multiaddr.Component> components =
-                address.withoutPeerId().map(Multiaddr::components).orElse(List.of());
-        if (components.size() < TCP || components.get(1).protocol() != MultiaddrProtocol.TCP) {
-            return Optional.empty();
-        }
-        List<MultiaddrProtocol> rest = components.subList(TCP, components.size()).stream()
+        List<MultiaddrProtocol> all = address.withoutPeerId().map(Multiaddr::components).orElse(List.of()).stream()
                 .map(Multiaddr.Component::protocol)
                 .toList();
+        if (all.size() < PORT) {
+            return Optional.empty();
+        }
+        Over over = over(all.get(1), all.subList(PORT, all.size()));
+        return over == null ? Optional.empty() : address.endpoint().map(endpoint -> new TcpAddress(endpoint, over));
+    }
+
+    private static @Nullable Over over(MultiaddrProtocol port, List<MultiaddrProtocol> rest) {
+        if (port == MultiaddrProtocol.UDP) {
+            return rest.equals(List.of(MultiaddrProtocol.QUIC_V1)) ? Over.QUIC : null;
+        }
+        if (port != MultiaddrProtocol.TCP) {
+            return null;
+        }
         // Addresses that were found by a name carry it in front of /ws.
         boolean webSocket = rest.equals(List.of(MultiaddrProtocol.WS))
                 || rest.equals(List.of(MultiaddrProtocol.SNI, MultiaddrProtocol.WS));
-        if (!rest.isEmpty() && !webSocket) {
-            return Optional.empty();
-        }
-        return address.endpoint().map(endpoint -> new TcpAddress(endpoint, webSocket));
+        return webSocket ? Over.WEB_SOCKET : rest.isEmpty() ? Over.TCP : null;
+    }
+
+    public boolean webSocket() {
+        return over == Over.WEB_SOCKET;
     }
 
     public Multiaddr multiaddr() {
-        Multiaddr plain = Multiaddr.of(endpoint, "tcp");
-        return webSocket ? plain.encapsulate(WS) : plain;
+        return switch (over) {
+            case TCP -> Multiaddr.of(endpoint, "tcp");
+            case WEB_SOCKET -> Multiaddr.of(endpoint, "tcp").encapsulate(WS);
+            case QUIC -> Multiaddr.of(endpoint, "udp").encapsulate(QUIC);
+        };
     }
 }

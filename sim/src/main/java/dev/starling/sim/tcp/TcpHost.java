@@ -99,7 +99,10 @@ public final class TcpHost {
     private @Nullable Endpoint freeToConnect(IpAddress ip, Endpoint remote) {
         for (int i = 0; i < EPHEMERAL; i++) {
             Endpoint local = new Endpoint(ip, FIRST_EPHEMERAL + next++ % EPHEMERAL);
-            if (!listeners.containsKey(local.port()) && !connections.containsKey(new Key(local, remote))) {
+            // From the port it dials a host would reach itself, where nobody listens.
+            if (!local.equals(remote)
+                    && !listeners.containsKey(local.port())
+                    && !connections.containsKey(new Key(local, remote))) {
                 return local;
             }
         }

@@ -6,4 +6,9 @@ import dev.starling.core.IpAddress;
 public interface TcpPlace {
     /** Its own address. */
     IpAddress ip();
+
+    /** Whether what it sends are datagrams to those who only pass it on: a model of QUIC. */
+    default boolean datagrams() {
+        return false;
+    }
 }

@@ -1,0 +1,304 @@
+package dev.starling.net.files;
+
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** A file or a folder of this machine, or several, to be given. */
+public final class FolderContents implements Contents {
+    private final Listing listing;
+    /** Where each entry of the listing is: names that are no text here have another one there. */
+    private final Map<Listing.Entry, Path> places;
+
+    private final Row row;
+    private final List<String> leftOut;
+    private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
+
+    private FolderContents(Listing listing, Map<Listing.Entry, Path> places, List<String> leftOut) {
+        this.listing = listing;
+        this.places = places;
+        this.leftOut = List.copyOf(leftOut);
+        row = new Row(listing);
+    }
+
+    /**
+     * Looks at all that is there.
+     *
+     * @throws PeerException with STORAGE where something cannot be read
+     */
+    public static FolderContents of(Path path) {
+        return of(path, new Walk(false));
+    }
+
+    /**
+     * The same of what can be read in a folder; the rest is left out.
+     *
+     * @throws PeerException with STORAGE where that is not even the folder
+     */
+    public static FolderContents readable(Path path) {
+        return of(path, new Walk(true));
+    }
+
+    private static FolderContents of(Path path, Walk walk) {
+        Path root = whole(path);
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
+            if (attributes.isDirectory()) {
+                return walk.inside(root).contents(name(root));
+            }
+            if (!attributes.isRegularFile()) {
+                throw new PeerException(PeerException.Code.STORAGE, path + " is neither a file nor a folder");
+            }
+            checkReadable(root);
+            long modifiedMs = attributes.lastModifiedTime().toMillis();
+            Listing one = Listing.file(name(root), attributes.size(), mode(root), modifiedMs);
+            return new FolderContents(one, Map.of(one.entries().getFirst(), root), List.of());
+        } catch (IOException e) {
+            throw cannotRead(path, e);
+        }
+    }
+
+    /**
+     * Several files and folders, as one folder that is called as the one they lie in.
+     *
+     * @throws PeerException with STORAGE where something cannot be read
+     */
+    public static FolderContents of(List<Path> paths) {
+        if (paths.size() == 1) {
+            return of(paths.getFirst());
+        }
+        Walk walk = new Walk(false);
+        Path common = whole(paths.getFirst()).getParent();
+        for (Path path :
+                new LinkedHashSet<>(paths.stream().map(FolderContents::whole).toList())) {
+            while (common != null && (path.equals(common) || !path.startsWith(common))) {
+                common = common.getParent();
+            }
+            try {
+                walk.beside(path);
+            } catch (IOException e) {
+                throw cannotRead(path, e);
+            }
+        }
+        return walk.contents(common == null ? "files" : name(common));
+    }
+
+    private static Path whole(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    private static String name(Path path) {
+        Path name = path.getFileName();
+        return name == null ? "files" : name.toString();
+    }
+
+    private static PeerException cannotRead(Path path, IOException e) {
+        return new PeerException(PeerException.Code.STORAGE, "cannot read " + path + ": " + FileProblems.text(e), e);
+    }
+
+    private static void checkReadable(Path file) {
+        if (!Files.isReadable(file)) {
+            throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": permission denied");
+        }
+    }
+
+    private static int mode(Path file) throws IOException {
+        if (!file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return 0;
+        }
+        int mode = 0;
+        for (PosixFilePermission one : Files.getPosixFilePermissions(file)) {
+            mode |= 0400 >> one.ordinal();
+        }
+        return mode;
+    }
+
+    /** Collects files, folders, and files that links lead to. */
+    private static final class Walk extends SimpleFileVisitor<Path> {
+        private final Map<String, Map.Entry<Listing.Entry, Path>> found = new TreeMap<>();
+        private final Map<Path, String> folders = new HashMap<>();
+        private final List<String> leftOut = new ArrayList<>();
+        private final boolean leavesOut;
+
+        /** @param leavesOut whether what cannot be read is left out; otherwise nothing is given then */
+        Walk(boolean leavesOut) {
+            this.leavesOut = leavesOut;
+        }
+
+        /** All that a folder has. */
+        Walk inside(Path folder) throws IOException {
+            return inside(folder, "");
+        }
+
+        private Walk inside(Path folder, String path) throws IOException {
+            // Where a link was given, the folder itself: links are not followed on the way.
+            Path real = folder.toRealPath();
+            folders.put(real, path);
+            Files.walkFileTree(real, this);
+            return this;
+        }
+
+        /** A file or a folder with all that it has, at the top. */
+        void beside(Path path) throws IOException {
+            folders.clear();
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (attributes.isDirectory()) {
+                inside(path, add(path, attributes) + "/");
+            } else {
+                visitFile(path, attributes);
+            }
+        }
+
+        FolderContents contents(String name) {
+            Map<Listing.Entry, Path> places = new HashMap<>();
+            found.values().forEach(one -> places.put(one.getKey(), one.getValue()));
+            List<Listing.Entry> entries =
+                    found.values().stream().map(Map.Entry::getKey).toList();
+            return new FolderContents(new Listing(name, true, entries), places, leftOut);
+        }
+
+        /** Its path there; bytes that are no text become marks, by which two names may come to be the same. */
+        private String path(Path file) {
+            String path = folders.getOrDefault(file.getParent(), "") + name(file);
+            String free = path;
+            for (int number = 2; found.containsKey(free); number++) {
+                free = path + " (" + number + ")";
+            }
+            return free;
+        }
+
+        private String add(Path file, BasicFileAttributes attributes) throws IOException {
+            boolean folder = attributes.isDirectory();
+            String path = path(file);
+            long modifiedMs = attributes.lastModifiedTime().toMillis();
+            found.put(
+                    path,
+                    Map.entry(
+                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), mode(file), modifiedMs),
+                            file));
+            return path;
+        }
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
+            if (!folders.containsKey(folder)) {
+                folders.put(folder, add(folder, attributes) + "/");
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+            BasicFileAttributes real = attributes;
+            if (attributes.isSymbolicLink()) {
+                if (!Files.isRegularFile(file)) {
+                    leftOut.add(path(file) + " (a link to something that is no file)");
+                    return FileVisitResult.CONTINUE;
+                }
+                real = Files.readAttributes(file, BasicFileAttributes.class);
+            } else if (!attributes.isRegularFile()) {
+                leftOut.add(path(file) + " (neither a file nor a folder)");
+                return FileVisitResult.CONTINUE;
+            }
+            if (leavesOut && !Files.isReadable(file)) {
+                leftOut.add(path(file) + " (permission denied)");
+                return FileVisitResult.CONTINUE;
+            }
+            checkReadable(file);
+            add(file, real);
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException problem) throws IOException {
+            if (!leavesOut || folders.containsKey(file)) {
+                throw problem;
+            }
+            leftOut.add(path(file) + " (" + FileProblems.text(problem) + ")");
+            return FileVisitResult.CONTINUE;
+        }
+    }
+
+    /** What is in the folder and cannot be given, for people. */
+    public List<String> leftOut() {
+        return leftOut;
+    }
+
+    @Override
+    public Listing listing() {
+        return listing;
+    }
+
+    private Path file(Listing.Entry entry) {
+        return Objects.requireNonNull(places.get(entry));
+    }
+
+    @Override
+    public void read(long position, byte[] into, int offset, int length) {
+        row.of(position, length, (file, at, from, count) -> {
+            Path path = file(file);
+            try {
+                files.use(path, channel -> {
+                    ByteBuffer buffer = ByteBuffer.wrap(into, offset + from, count);
+                    while (buffer.hasRemaining()) {
+                        if (channel.read(buffer, at + count - buffer.remaining()) < 0) {
+                            throw new IOException("it is shorter than it was");
+                        }
+                    }
+                });
+            } catch (IOException e) {
+                throw cannotRead(path, e);
+            }
+        });
+    }
+
+    @Override
+    public Optional<String> changed() {
+        return listing.entries().stream()
+                .map(this::changed)
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    @Override
+    public Optional<String> changed(Listing.Entry entry) {
+        if (entry.folder()) {
+            return Optional.empty();
+        }
+        try {
+            BasicFileAttributes now = Files.readAttributes(file(entry), BasicFileAttributes.class);
+            boolean same = now.size() == entry.bytes() && now.lastModifiedTime().toMillis() == entry.modifiedMs();
+            return same ? Optional.empty() : Optional.of(entry.path());
+        } catch (IOException gone) {
+            return Optional.of(entry.path() + " is gone");
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            files.close();
+        } catch (IOException e) {
+            // They were only read.
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.starling.net.files;
+
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
+import java.util.Set;
+
+/** Files that somebody has already, and gives to others. They are only read. */
+public final class GivenPart implements Store.Part {
+    private final Path root;
+    private final Listing listing;
+    private final int pieces;
+    private final Row row;
+    private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
+
+    private final Unchanged unchanged;
+
+    private GivenPart(Path root, Listing listing, int pieces) throws IOException {
+        this.root = root;
+        this.listing = listing;
+        this.pieces = pieces;
+        row = new Row(listing);
+        unchanged = new Unchanged(
+                listing.entries().stream()
+                        .filter(entry -> !entry.folder())
+                        .map(this::file)
+                        .toList(),
+                System::nanoTime);
+    }
+
+    /**
+     * Looks whether they are there.
+     *
+     * @param path of the file, or of the folder that the listing is of
+     * @param pieces how many there are, which with padding between files is more than their bytes make
+     * @throws PeerException with STORAGE where one is missing or has another length
+     */
+    public static GivenPart of(Path path, Listing listing, int pieces) {
+        for (Listing.Entry entry : listing.entries()) {
+            Path file = file(path, listing, entry);
+            long bytes;
+            try {
+                bytes = Files.size(file);
+            } catch (IOException e) {
+                throw cannotRead(file, e);
+            }
+            if (!entry.folder() && bytes != entry.bytes()) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE, file + " has " + bytes + " bytes, not " + entry.bytes());
+            }
+        }
+        try {
+            return new GivenPart(path, listing, pieces);
+        } catch (IOException e) {
+            throw cannotRead(path, e);
+        }
+    }
+
+    private static PeerException cannotRead(Path file, IOException e) {
+        return new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
+    }
+
+    private static Path file(Path root, Listing listing, Listing.Entry entry) {
+        return listing.folder() ? root.resolve(SafeNames.path(entry.path())) : root;
+    }
+
+    private Path file(Listing.Entry entry) {
+        return file(root, listing, entry);
+    }
+
+    @Override
+    public BitSet present() {
+        BitSet all = new BitSet();
+        all.set(0, pieces);
+        return all;
+    }
+
+    @Override
+    public void write(long position, byte[] from, int offset, int length) {
+        throw new PeerException(
+                PeerException.Code.STORAGE, root + " is other than the torrent says, and is not changed");
+    }
+
+    @Override
+    public void read(long position, byte[] into, int offset, int length) {
+        row.of(position, length, (entry, at, first, count) -> {
+            Path path = file(entry);
+            unchanged.check(path);
+            try {
+                files.use(path, channel -> {
+                    ByteBuffer buffer = ByteBuffer.wrap(into, offset + first, count);
+                    while (buffer.hasRemaining()) {
+                        if (channel.read(buffer, at + count - buffer.remaining()) < 0) {
+                            throw new IOException("it is shorter than it was");
+                        }
+                    }
+                });
+            } catch (IOException e) {
+                throw cannotRead(path, e);
+            }
+        });
+    }
+
+    @Override
+    public void has(int piece) {}
+
+    @Override
+    public String finish() {
+        return root.toString();
+    }
+
+    @Override
+    public void close() {
+        try {
+            files.close();
+        } catch (IOException e) {
+            // They were only read.
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.starling.net.files;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Files that are used just now, so that a large one is opened once, and a hundred thousand small ones are not open at the same time. From several threads. */
+final class OpenChannels implements AutoCloseable {
+    private static final int OPEN_MAX = 32;
+
+    /** Does something with a file that stays open meanwhile. */
+    interface Use {
+        void with(FileChannel channel) throws IOException;
+    }
+
+    private static final class Open {
+        final FileChannel channel;
+        int users;
+
+        Open(FileChannel channel) {
+            this.channel = channel;
+        }
+    }
+
+    private final Set<? extends OpenOption> options;
+    private final Map<Path, Open> open = new LinkedHashMap<>(16, 0.75f, true);
+    private boolean closed;
+
+    OpenChannels(Set<? extends OpenOption> options) {
+        this.options = options;
+    }
+
+    void use(Path file, Use use) throws IOException {
+        Open one;
+        synchronized (this) {
+            if (closed) {
+                throw new IOException("closed");
+            }
+            one = open.get(file);
+            if (one == null) {
+                makeRoom();
+                one = new Open(FileChannel.open(file, options));
+                open.put(file, one);
+            }
+            one.users++;
+        }
+        try {
+            use.with(one.channel);
+        } finally {
+            synchronized (this) {
+                one.users--;
+                if (closed && one.users == 0) {
+                    one.channel.close();
+                }
+            }
+        }
+    }
+
+    private void makeRoom() throws IOException {
+        Iterator<Open> oldest = open.values().iterator();
+        while (open.size() >= OPEN_MAX && oldest.hasNext()) {
+            Open one = oldest.next();
+            if (one.users == 0) {
+                oldest.remove();
+                one.channel.close();
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        for (Open one : open.values()) {
+            if (one.users == 0) {
+                one.channel.close();
+            }
+        }
+        open.clear();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.starling.net.files;
+
+import dev.starling.transfer.Listing;
+import java.util.Arrays;
+
+/** Which files the bytes of a listing are in. */
+final class Row {
+    /** A part of one file. */
+    interface Each<X extends Exception> {
+        void part(Listing.Entry file, long at, int from, int length) throws X;
+    }
+
+    private final Listing listing;
+    private final long[] starts;
+
+    Row(Listing listing) {
+        this.listing = listing;
+        starts = new long[listing.entries().size()];
+        long at = 0;
+        for (int i = 0; i < starts.length; i++) {
+            starts[i] = at;
+            at += listing.entries().get(i).bytes();
+        }
+    }
+
+    /** Calls for each file that has some of these bytes; {@code from} counts from the first of them. */
+    <X extends Exception> void of(long position, int length, Each<X> each) throws X {
+        int found = Arrays.binarySearch(starts, position);
+        int number = found >= 0 ? found : -found - 2;
+        int done = 0;
+        while (done < length) {
+            Listing.Entry file = listing.entries().get(number);
+            long at = position + done - starts[number];
+            int count = (int) Math.min(length - done, file.bytes() - at);
+            if (count > 0) {
+                each.part(file, at, done, count);
+                done += count;
+            }
+            number++;
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Files and folders of this machine, as {@link dev.starling.transfer.Transfers} gives and takes them.
+ */
+@NullMarked
+package dev.starling.net.files;
+
+import org.jspecify.annotations.NullMarked;

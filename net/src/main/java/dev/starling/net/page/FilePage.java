@@ -1,0 +1,423 @@
+package dev.starling.net.page;
+
+import dev.starling.core.Bytes;
+import dev.starling.net.tcp.WebConnection;
+import dev.starling.net.tcp.WebExchange;
+import dev.starling.net.web.ListeningSocket;
+import dev.starling.net.web.LocalServer;
+import dev.starling.net.web.Token;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Contents;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page for people of the same network: in any browser they fetch what is given, and leave files of their own. Whoever has the code comes in. Nothing is
+ * enciphered, since browsers do that only with names that authorities know: whoever can listen to the network can read along.
+ */
+public final class FilePage implements AutoCloseable {
+    private static final int CONNECTIONS_MAX = 256;
+    private static final int CONNECTIONS_FROM_ONE_MAX = 32;
+    private static final int CODE_BYTES_MAX = 1000;
+    private static final int PEOPLE_MAX = 1000;
+    private static final int PARTS_MAX = 100;
+    /** So many wrong codes of one address, and of all: with two words one in 65,536 is right. */
+    private static final int GUESSES_OF_ONE_MAX = 10;
+
+    private static final int GUESSES_MAX = 100;
+    private static final long LOOK_MS = 10_000;
+
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "svg", "image/svg+xml");
+
+    /** Told what happens, from many threads. */
+    public interface Watch {
+        /** Somebody came in with the code. */
+        void entered(String who);
+
+        /** Somebody has fetched one file, or all as one. */
+        void gave(String what, long bytes, String who);
+
+        /** Somebody has all that there is now. */
+        void hasAll(String who);
+
+        /** Somebody has left a file. */
+        void took(String where, long bytes, String who);
+
+        /** Something did not go as it was meant to, for people. */
+        void problem(String what);
+    }
+
+    /**
+     * Where to listen, and for whom.
+     *
+     * @param host an address of this machine; {@code 0.0.0.0} for all
+     * @param port 0 for any that is free
+     * @param from what this machine is called
+     * @param into the folder for what people leave
+     */
+    public record Settings(String host, int port, String code, String from, Path into, Watch watch) {}
+
+    private final ServerSocket listening;
+    private final Settings settings;
+    private final String text;
+    private final GivenFiles given;
+    private final LeftFiles left;
+    private final Set<WebExchange> exchanges = ConcurrentHashMap.newKeySet();
+    /** Sockets by address, from the first byte on. */
+    private final Map<InetAddress, Integer> connections = new ConcurrentHashMap<>();
+
+    private final AtomicInteger refused = new AtomicInteger();
+
+    private final Map<String, Person> people = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Integer> guesses = new HashMap<>();
+    private int allGuesses;
+
+    private FilePage(ServerSocket listening, Settings settings, @Nullable Contents contents, String text) {
+        this.listening = listening;
+        this.settings = settings;
+        this.text = text;
+        given = new GivenFiles(contents, settings.watch());
+        left = new LeftFiles(settings.into(), settings.watch());
+    }
+
+    /**
+     * Begins to serve.
+     *
+     * @param contents what is given; null for nothing
+     * @param text what everybody reads who comes in; empty for none
+     * @throws LocalServer.PortTaken when somebody else listens there
+     */
+    public static FilePage open(Settings settings, @Nullable Contents contents, String text) throws IOException {
+        ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
+        FilePage page = new FilePage(socket, settings, contents, text);
+        Thread.ofVirtual().name("file page " + page.port()).start(page::accept);
+        Thread.ofVirtual().name("file page's watch").start(page::look);
+        return page;
+    }
+
+    /** Where it listens. */
+    public int port() {
+        return listening.getLocalPort();
+    }
+
+    /** Whether somebody is leaving a file just now. */
+    public boolean isTaking() {
+        return left.isTaking();
+    }
+
+    private void accept() {
+        while (!listening.isClosed()) {
+            try {
+                Socket socket = listening.accept();
+                InetAddress address = socket.getInetAddress();
+                int own = connections.merge(address, 1, Integer::sum);
+                int all = connections.values().stream()
+                        .mapToInt(Integer::intValue)
+                        .sum();
+                if (all > CONNECTIONS_MAX || own > CONNECTIONS_FROM_ONE_MAX) {
+                    refused.incrementAndGet();
+                    gone(address);
+                    socket.close();
+                    continue;
+                }
+                Thread.ofVirtual().name("browser").start(() -> serve(socket, address));
+            } catch (IOException closedOrShortOfSomething) {
+                pause(10);
+            }
+        }
+    }
+
+    private void gone(InetAddress address) {
+        connections.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    private static void pause(long ms) {
+        try {
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Who takes nothing any more is not waited for; who was refused is told of now and then, however often that was. */
+    private void look() {
+        while (!listening.isClosed()) {
+            pause(LOOK_MS);
+            exchanges.stream().filter(WebExchange::isStuck).forEach(FilePage::end);
+            int count = refused.getAndSet(0);
+            if (count > 0) {
+                settings.watch().problem("too many connections at once; " + count + " were refused");
+            }
+        }
+    }
+
+    private static void end(WebExchange exchange) {
+        try {
+            exchange.close();
+        } catch (IOException gone) {
+            // So it is.
+        }
+    }
+
+    private void serve(Socket socket, InetAddress address) {
+        try (socket) {
+            attend(socket);
+        } catch (PeerException e) {
+            settings.watch().problem(String.valueOf(e.getMessage()));
+        } catch (IOException gone) {
+            // He asks again if he still wants it.
+        } finally {
+            gone(address);
+        }
+    }
+
+    private void attend(Socket socket) throws IOException {
+        WebExchange exchange;
+        try {
+            exchange = WebExchange.of(socket);
+        } catch (WebConnection.Refused wrong) {
+            WebExchange.refuse(socket, wrong);
+            return;
+        }
+        exchanges.add(exchange);
+        try {
+            answer(exchange);
+        } finally {
+            exchanges.remove(exchange);
+        }
+    }
+
+    // ---- what is asked for
+
+    private void answer(WebExchange exchange) throws IOException {
+        String[] parts = exchange.target().split("\\?", 2);
+        String path = parts[0];
+        boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
+        if (path.equals("/enter")) {
+            enter(exchange);
+        } else if (path.startsWith("/k/")) {
+            String[] names = path.split("/", -1);
+            Person person = people.get(names[2]);
+            if (person == null || names.length < 4) {
+                say(exchange, 403, "the page was opened anew; say the code again");
+            } else if (names[3].equals("leave")) {
+                left.answer(exchange, query(parts.length > 1 ? parts[1] : ""), person);
+            } else if (reads) {
+                given.answer(exchange, names[3], person);
+            } else {
+                onlyRead(exchange);
+            }
+        } else if (reads) {
+            file(exchange, path.equals("/") ? "index.html" : path.substring(1));
+        } else {
+            onlyRead(exchange);
+        }
+    }
+
+    /** Each parameter once. */
+    static Map<String, String> query(String query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String parameter : query.split("&", -1)) {
+            int equal = parameter.indexOf('=');
+            if (equal > 0) {
+                try {
+                    parameters.putIfAbsent(
+                            parameter.substring(0, equal),
+                            URLDecoder.decode(parameter.substring(equal + 1), StandardCharsets.UTF_8));
+                } catch (IllegalArgumentException notEncoded) {
+                    parameters.putIfAbsent(parameter.substring(0, equal), "");
+                }
+            }
+        }
+        return parameters;
+    }
+
+    static void say(WebExchange exchange, int status, String text) throws IOException {
+        exchange.answer(status, headers("text/plain; charset=utf-8"), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void onlyRead(WebExchange exchange) throws IOException {
+        Map<String, String> headers = headers("text/plain; charset=utf-8");
+        headers.put("Allow", "GET, HEAD");
+        exchange.answer(405, headers, Bytes.utf8("this is to be read").toArray());
+    }
+
+    static Map<String, String> headers(String type) {
+        Map<String, String> headers = new HashMap<>(Map.of(
+                "Content-Security-Policy",
+                "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; object-src 'none'",
+                "X-Content-Type-Options",
+                "nosniff",
+                "Referrer-Policy",
+                "no-referrer",
+                "Cache-Control",
+                "no-store"));
+        headers.put("Content-Type", type);
+        return headers;
+    }
+
+    /** Names have letters alone, so that no path leads elsewhere. */
+    private static void file(WebExchange exchange, String name) throws IOException {
+        byte[] file = null;
+        if (name.matches("[a-z]{1,20}\\.(html|js|css|svg)")) {
+            try (InputStream in = FilePage.class.getResourceAsStream(name)) {
+                file = in == null ? null : in.readAllBytes();
+            }
+        }
+        if (file == null) {
+            say(exchange, 404, "there is nothing here");
+        } else {
+            exchange.answer(
+                    200, headers(TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "text/plain")), file);
+        }
+    }
+
+    /** A code as people type it; the header is one that a stranger's page cannot send without our leave. */
+    private void enter(WebExchange exchange) throws IOException {
+        if (!exchange.method().equals("POST") || exchange.header("x-starling").isEmpty()) {
+            say(exchange, 400, "the code is said by the page itself");
+            return;
+        }
+        if (exchange.bodyBytes() > CODE_BYTES_MAX) {
+            say(exchange, 413, "a code is shorter");
+            return;
+        }
+        InetAddress address = exchange.remote().getAddress();
+        int status = guess(address, new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
+        if (status == 429) {
+            say(exchange, 429, "Too many wrong codes came from here. Whoever serves this page can begin anew.");
+            return;
+        }
+        if (status == 403) {
+            say(exchange, 403, "That is not the code.");
+            return;
+        }
+        // Who opens the page anew says by which key he was here: he is not somebody else, and has what he has.
+        Person person = people.get(exchange.header("x-starling").orElse(""));
+        if (person == null) {
+            if (people.size() >= PEOPLE_MAX) {
+                say(exchange, 503, "too many people are here");
+                return;
+            }
+            person = new Person(Token.random(), address.getHostAddress(), given.files());
+            people.put(person.key, person);
+            settings.watch().entered(person.who);
+        }
+        say(exchange, 200, given.list(person, settings.from(), text));
+        if (given.files() == 0 && !text.isEmpty() && person.tellsAll()) {
+            settings.watch().hasAll(person.who);
+        }
+    }
+
+    /** One after the other: many at once are no more guesses. */
+    private synchronized int guess(InetAddress address, String said) {
+        if (guesses.getOrDefault(address, 0) >= GUESSES_OF_ONE_MAX || allGuesses >= GUESSES_MAX) {
+            return 429;
+        }
+        if (MessageDigest.isEqual(plain(said), plain(settings.code()))) {
+            return 200;
+        }
+        guesses.merge(address, 1, Integer::sum);
+        if (++allGuesses == GUESSES_MAX) {
+            settings.watch().problem("too many wrong codes: nobody else gets in");
+        }
+        return 403;
+    }
+
+    /** Capitals, spaces and other dashes are no other code. */
+    private static byte[] plain(String code) {
+        String usual = code.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
+        return Bytes.utf8(usual).toArray();
+    }
+
+    /** Frees the port, and ends what is under way. What people have begun to leave stays, to be gone on with. */
+    @Override
+    public void close() {
+        try {
+            listening.close();
+        } catch (IOException e) {
+            // It listens no more in any case.
+        }
+        List.copyOf(exchanges).forEach(FilePage::end);
+        left.close();
+    }
+
+    /** Somebody who has said the code, in one browser. */
+    static final class Person {
+        final String key;
+        final String who;
+        private final int files;
+        private final BitSet whole = new BitSet();
+        /** Of files that he has not whole: where each part begins, and where it ends. Some browsers fetch several at once. */
+        private final Map<Integer, NavigableMap<Long, Long>> parts = new HashMap<>();
+
+        private boolean told;
+
+        Person(String key, String who, int files) {
+            this.key = key;
+            this.who = who;
+            this.files = files;
+        }
+
+        /** He has a part of a file; whether that makes it whole. */
+        synchronized boolean has(int file, long from, long to, long bytes) {
+            if (whole.get(file)) {
+                return false;
+            }
+            NavigableMap<Long, Long> own = parts.computeIfAbsent(file, _ -> new TreeMap<>());
+            long first = from;
+            long last = to;
+            for (Map.Entry<Long, Long> near = own.floorEntry(last);
+                    near != null && near.getValue() >= first;
+                    near = own.floorEntry(last)) {
+                own.remove(near.getKey());
+                first = Math.min(first, near.getKey());
+                last = Math.max(last, near.getValue());
+            }
+            own.put(first, last);
+            if (first == 0 && last == bytes) {
+                parts.remove(file);
+                whole.set(file);
+                return true;
+            }
+            if (own.size() > PARTS_MAX) {
+                own.pollLastEntry();
+            }
+            return false;
+        }
+
+        synchronized void hasAll() {
+            whole.set(0, files);
+            parts.clear();
+        }
+
+        /** Whether he has all now, once. */
+        synchronized boolean tellsAll() {
+            boolean first = !told && whole.cardinality() == files;
+            told |= first;
+            return first;
+        }
+    }
+}

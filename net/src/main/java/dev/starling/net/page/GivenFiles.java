@@ -1,0 +1,203 @@
+package dev.starling.net.page;
+
+import dev.starling.net.page.FilePage.Person;
+import dev.starling.net.page.FilePage.Watch;
+import dev.starling.net.tcp.WebExchange;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** What is to be fetched on a {@link FilePage}: each file by itself, from any place on, or all as one zip file. */
+final class GivenFiles {
+    private static final int BUFFER_BYTES = 256 << 10;
+    /** What the page names; the zip file has all. */
+    private static final int SHOWN_MAX = 1000;
+
+    private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
+    private static final String ZIP = "all.zip";
+
+    private record File(Listing.Entry entry, long at) {}
+
+    private record Part(long from, long to) {}
+
+    private final @Nullable Contents contents;
+    private final Watch watch;
+    private final List<File> files = new ArrayList<>();
+
+    GivenFiles(@Nullable Contents contents, Watch watch) {
+        this.contents = contents;
+        this.watch = watch;
+        long at = 0;
+        for (Listing.Entry entry :
+                contents == null ? List.<Listing.Entry>of() : contents.listing().entries()) {
+            if (!entry.folder()) {
+                files.add(new File(entry, at));
+                at += entry.bytes();
+            }
+        }
+    }
+
+    int files() {
+        return files.size();
+    }
+
+    /** For the page: a line about all, and one for each file; values are encoded as in a query. */
+    String list(Person person, String from, String text) {
+        StringBuilder lines = new StringBuilder();
+        Listing all = contents == null ? null : contents.listing();
+        lines.append("key=").append(person.key);
+        lines.append("&from=").append(encoded(from)).append("&text=").append(encoded(text));
+        if (all != null) {
+            lines.append("&name=").append(encoded(all.name())).append("&bytes=").append(all.bytes());
+            lines.append("&files=").append(files.size()).append("&folder=").append(all.folder());
+        }
+        for (File file : files.subList(0, Math.min(SHOWN_MAX, files.size()))) {
+            lines.append("\npath=").append(encoded(file.entry.path()));
+            lines.append("&bytes=").append(file.entry.bytes());
+        }
+        return lines.toString();
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    void answer(WebExchange exchange, String which, Person person) throws IOException {
+        Contents all = contents;
+        if (all != null && which.equals(ZIP)) {
+            zip(exchange, all, person);
+        } else if (all != null && which.matches("[0-9]{1,7}") && Integer.parseInt(which) < files.size()) {
+            file(exchange, all, Integer.parseInt(which), person);
+        } else {
+            FilePage.say(exchange, 404, "there is nothing here");
+        }
+    }
+
+    private static Map<String, String> headers(String name) {
+        Map<String, String> headers = FilePage.headers("application/octet-stream");
+        String last = name.substring(name.lastIndexOf('/') + 1);
+        headers.put(
+                "Content-Disposition",
+                "attachment; filename*=UTF-8''"
+                        + encoded(last).replace("+", "%20").replace("*", "%2A"));
+        return headers;
+    }
+
+    private void file(WebExchange exchange, Contents all, int number, Person person) throws IOException {
+        File file = files.get(number);
+        long bytes = file.entry.bytes();
+        Map<String, String> headers = headers(file.entry.path());
+        String version = "\"" + Long.toHexString(file.entry.modifiedMs()) + "-" + Long.toHexString(bytes) + "\"";
+        headers.put("ETag", version);
+        headers.put("Accept-Ranges", "bytes");
+        // Ranges are for GET alone (RFC 9110 §14.2).
+        boolean same = exchange.method().equals("GET")
+                && exchange.header("if-range").map(version::equals).orElse(true);
+        Part part = same ? part(exchange.header("range").orElse(""), bytes) : new Part(0, bytes);
+        if (part == null) {
+            headers.put("Content-Range", "bytes */" + bytes);
+            exchange.answer(416, headers, new byte[0]);
+            return;
+        }
+        boolean whole = part.from == 0 && part.to == bytes;
+        if (!whole) {
+            headers.put("Content-Range", "bytes " + part.from + "-" + (part.to - 1) + "/" + bytes);
+        }
+        OutputStream out = exchange.answer(whole ? 200 : 206, headers, part.to - part.from);
+        if (exchange.method().equals("HEAD")) {
+            return;
+        }
+        // Who breaks off and goes on asks for what he has not. The last byte counts once he has said that all is there.
+        copy(
+                all,
+                file.entry,
+                file.at + part.from,
+                part.to - part.from,
+                out,
+                done -> person.has(number, part.from, Math.min(part.from + done, part.to - 1), bytes));
+        if (exchange.isTaken() && person.has(number, part.from, part.to, bytes)) {
+            watch.gave(file.entry.path(), bytes, person.who);
+            tellAll(person);
+        }
+    }
+
+    /** What is wanted of so many bytes; null for what is not there. One that is none, or several, means all. */
+    private static @Nullable Part part(String range, long bytes) {
+        Matcher wanted = RANGE.matcher(range);
+        if (!wanted.matches() || (wanted.group(1).isEmpty() && wanted.group(2).isEmpty())) {
+            return new Part(0, bytes);
+        }
+        if (wanted.group(1).isEmpty()) {
+            long last = Long.parseLong(wanted.group(2));
+            return last == 0 ? null : new Part(Math.max(0, bytes - last), bytes);
+        }
+        long from = Long.parseLong(wanted.group(1));
+        long to = wanted.group(2).isEmpty() ? bytes : Math.min(bytes, Long.parseLong(wanted.group(2)) + 1);
+        return from >= to ? null : new Part(from, to);
+    }
+
+    /** The last bytes leave only if nothing has changed meanwhile: a download that breaks off is better than a wrong one. */
+    private void copy(Contents all, Listing.Entry entry, long at, long bytes, OutputStream out, LongConsumer leaving)
+            throws IOException {
+        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, bytes))];
+        for (long done = 0; done < bytes; ) {
+            int count = (int) Math.min(buffer.length, bytes - done);
+            all.read(at + done, buffer, 0, count);
+            done += count;
+            Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
+            if (changed.isPresent()) {
+                throw new PeerException(PeerException.Code.STORAGE, changed.get() + ": it was not given whole");
+            }
+            leaving.accept(done);
+            out.write(buffer, 0, count);
+        }
+    }
+
+    private void zip(WebExchange exchange, Contents all, Person person) throws IOException {
+        Listing listing = all.listing();
+        // Closed only where all of it is there: a browser takes an end for the end.
+        ZipOutputStream zip = new ZipOutputStream(
+                new BufferedOutputStream(exchange.answer(headers(listing.name() + ".zip")), BUFFER_BYTES));
+        // What people send is mostly packed already, and the network is near.
+        zip.setLevel(Deflater.NO_COMPRESSION);
+        String root = listing.folder() ? listing.name() + "/" : "";
+        long at = 0;
+        for (Listing.Entry entry : exchange.method().equals("HEAD") ? List.<Listing.Entry>of() : listing.entries()) {
+            ZipEntry one = new ZipEntry(root + entry.path() + (entry.folder() ? "/" : ""));
+            one.setLastModifiedTime(FileTime.fromMillis(entry.modifiedMs()));
+            zip.putNextEntry(one);
+            copy(all, entry, at, entry.bytes(), zip, _ -> {});
+            zip.closeEntry();
+            at += entry.bytes();
+        }
+        zip.close();
+        if (exchange.isTaken() && !exchange.method().equals("HEAD")) {
+            watch.gave(listing.name() + ".zip", listing.bytes(), person.who);
+            person.hasAll();
+            tellAll(person);
+        }
+    }
+
+    private void tellAll(Person person) {
+        if (person.tellsAll()) {
+            watch.hasAll(person.who);
+        }
+    }
+}

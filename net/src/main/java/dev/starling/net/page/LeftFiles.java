@@ -1,0 +1,260 @@
+package dev.starling.net.page;
+
+import dev.starling.net.files.DownloadFolder;
+import dev.starling.net.page.FilePage.Person;
+import dev.starling.net.page.FilePage.Watch;
+import dev.starling.net.tcp.WebExchange;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What people leave on a {@link FilePage}. The page asks how much of a file is there, and sends the rest; so it goes on by itself where a phone has lost
+ * the network for a while. Nothing that exists is replaced.
+ */
+final class LeftFiles implements AutoCloseable {
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final int NAME_CHARS_MAX = 1000;
+    private static final int AT_ONCE_MAX = 100;
+    /** Leaves room in a file's name for a number, and for what stands behind it until all has come. */
+    private static final int OWN_NAME_BYTES_MAX = 240;
+
+    private static final int ENDING_CHARS_MAX = 20;
+
+    /** Who leaves what: a file of the same name, length and time from the same machine is the same one. */
+    private record Which(String who, String name, long bytes, long modifiedMs) {}
+
+    /** A file that is coming. */
+    private static final class Coming {
+        final Store.Part part;
+        final int pieceBytes;
+        final Path target;
+        /** Written by whoever has the lock of this; a phone that comes back asks while its old connection still has that. */
+        volatile long done;
+        /** The connection by which it comes; the last one counts. */
+        @Nullable
+        WebExchange by;
+        /** Nothing more is written here: it is there as a whole, or has to be begun anew. */
+        volatile boolean ended;
+
+        Coming(Store.Part part, Listing listing, Path target) {
+            this.part = part;
+            this.target = target;
+            pieceBytes = listing.pieceBytes();
+            done = Math.min(listing.bytes(), (long) part.present().nextClearBit(0) * pieceBytes);
+        }
+    }
+
+    private final Path into;
+    private final Watch watch;
+    private final Map<Which, Coming> coming = new LinkedHashMap<>();
+    /** What has come, and where: who has not heard that asks again. */
+    private final Map<Which, Path> there = new HashMap<>();
+
+    private boolean closed;
+
+    LeftFiles(Path into, Watch watch) {
+        this.into = into;
+        this.watch = watch;
+    }
+
+    void answer(WebExchange exchange, Map<String, String> query, Person person) throws IOException {
+        String name = query.getOrDefault("name", "");
+        long bytes = number(query, "bytes");
+        long modifiedMs = number(query, "modified");
+        if (name.isEmpty() || name.length() > NAME_CHARS_MAX || bytes < 0) {
+            FilePage.say(exchange, 400, "a file has a name and a length");
+            return;
+        }
+        Which which = new Which(person.who, name, bytes, Math.max(0, modifiedMs));
+        String taken = taken(which);
+        if (taken != null) {
+            FilePage.say(exchange, 200, exchange.method().equals("PUT") ? taken : Long.toString(bytes));
+            return;
+        }
+        try {
+            Coming file = begin(which);
+            if (exchange.method().equals("PUT")) {
+                take(exchange, which, file, number(query, "from"), person);
+            } else {
+                FilePage.say(exchange, 200, Long.toString(file.done));
+            }
+        } catch (PeerException e) {
+            watch.problem(String.valueOf(e.getMessage()));
+            FilePage.say(exchange, 507, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static long number(Map<String, String> query, String name) {
+        String text = query.getOrDefault(name, "");
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
+    }
+
+    private synchronized @Nullable String taken(Which which) {
+        Path where = there.get(which);
+        // Moved away since: whoever leaves it again means it.
+        return where != null && Files.exists(where) ? String.valueOf(where.getFileName()) : null;
+    }
+
+    private synchronized Coming begin(Which which) {
+        Coming known = coming.get(which);
+        if (known != null) {
+            return known;
+        }
+        if (closed) {
+            throw new PeerException(PeerException.Code.CLOSED, "the page is closed");
+        }
+        if (coming.size() >= AT_ONCE_MAX) {
+            setAside();
+        }
+        Listing listing = Listing.file(which.name, which.bytes, 0, which.modifiedMs);
+        DownloadFolder place = place(listing);
+        OptionalLong free = place.free();
+        if (free.isPresent() && free.getAsLong() < which.bytes) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "there is no room for " + place.target().getFileName() + ": it has " + which.bytes + " bytes, and "
+                            + free.getAsLong() + " are free");
+        }
+        Coming begun = new Coming(place.part(listing), listing, place.target());
+        coming.put(which, begun);
+        return begun;
+    }
+
+    /** What somebody has broken off longest ago makes room; it stays beside its place, and is gone on with from there. */
+    private void setAside() {
+        Map.Entry<Which, Coming> idle = coming.entrySet().stream()
+                .filter(one -> one.getValue().by == null)
+                .findFirst()
+                .orElseThrow(() -> new PeerException(PeerException.Code.STORAGE, "too many files are coming at once"));
+        ends(idle.getKey(), idle.getValue());
+    }
+
+    /** Phones call many photos the same. A name with a dot in front would be hidden, and in a home folder a shell might run it. */
+    private DownloadFolder place(Listing listing) {
+        String own = String.valueOf(
+                        DownloadFolder.of(into, listing.name()).target().getFileName())
+                .replaceFirst("^[.\\s]+", "");
+        int dot = own.lastIndexOf('.');
+        int cut = dot > 0 && own.length() - dot <= ENDING_CHARS_MAX ? dot : own.length();
+        String stem = own.substring(0, cut);
+        String end = own.substring(cut);
+        while ((stem + end).getBytes(StandardCharsets.UTF_8).length > OWN_NAME_BYTES_MAX) {
+            stem = stem.substring(0, stem.offsetByCodePoints(stem.length(), -1));
+        }
+        DownloadFolder place = DownloadFolder.of(into, stem + end);
+        for (int number = 2; place.exists() || place.inTheWay(listing) || isComing(place.target()); number++) {
+            place = DownloadFolder.of(into, stem + " (" + number + ")" + end);
+        }
+        return place;
+    }
+
+    private boolean isComing(Path target) {
+        return coming.values().stream().anyMatch(one -> one.target.equals(target));
+    }
+
+    private void take(WebExchange exchange, Which which, Coming file, long from, Person person) throws IOException {
+        takeOver(file, exchange);
+        String where = null;
+        try {
+            synchronized (file) {
+                if (!file.ended && from == file.done && exchange.bodyBytes() == which.bytes - from) {
+                    where = whole(exchange, which, file);
+                }
+            }
+        } finally {
+            letGo(file, exchange);
+        }
+        if (where == null) {
+            FilePage.say(exchange, 409, Long.toString(file.done));
+        } else {
+            watch.took(where, which.bytes, person.who);
+            FilePage.say(exchange, 201, String.valueOf(file.target.getFileName()));
+        }
+    }
+
+    /** Where it is, once all has come. What cannot be written is looked at anew when it is asked for again. */
+    private String whole(WebExchange exchange, Which which, Coming file) throws IOException {
+        try {
+            write(exchange.body(), file, which.bytes);
+            String where = file.part.finish();
+            isThere(which, file.target);
+            ends(which, file);
+            return where;
+        } catch (PeerException failed) {
+            ends(which, file);
+            throw failed;
+        }
+    }
+
+    /** He may have begun anew before the old connection has noticed. */
+    private synchronized void takeOver(Coming file, WebExchange exchange) throws IOException {
+        WebExchange before = file.by;
+        file.by = exchange;
+        if (before != null) {
+            before.close();
+        }
+    }
+
+    synchronized boolean isTaking() {
+        return coming.values().stream().anyMatch(one -> one.by != null);
+    }
+
+    private synchronized void letGo(Coming file, WebExchange exchange) {
+        if (file.by == exchange) {
+            file.by = null;
+        }
+    }
+
+    private static void write(InputStream in, Coming file, long bytes) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            long before = file.done;
+            long now = before + count;
+            file.part.write(before, buffer, 0, count);
+            file.done = now;
+            long whole = now == bytes ? Math.ceilDiv(bytes, file.pieceBytes) : now / file.pieceBytes;
+            for (long piece = before / file.pieceBytes; piece < whole; piece++) {
+                file.part.has((int) piece);
+            }
+        }
+    }
+
+    private synchronized void isThere(Which which, Path target) {
+        there.put(which, target);
+    }
+
+    private synchronized void ends(Which which, Coming file) {
+        coming.remove(which, file);
+        if (!file.ended) {
+            file.ended = true;
+            file.part.close();
+        }
+    }
+
+    /** What has come stays beside the place of the file, as {@code NAME.part}. */
+    @Override
+    public void close() {
+        Map<Which, Coming> all;
+        synchronized (this) {
+            closed = true;
+            all = Map.copyOf(coming);
+        }
+        all.forEach((which, file) -> {
+            // Its connection is closed: who writes is done at once.
+            synchronized (file) {
+                ends(which, file);
+            }
+        });
+    }
+}

@@ -1,0 +1,407 @@
+package dev.starling.net.tcp;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A connection of a browser: one request for something to read, or for a WebSocket of whole messages. A thread that may wait reads it, first
+ * {@link #request}, then {@link #answer} or {@link #messages}; another one writes, {@link #write}. Anybody sends.
+ */
+public final class WebConnection implements AutoCloseable {
+    private static final int READ_BYTES = 16 << 10;
+    private static final int WRITE_BYTES = 64 << 10;
+    private static final int TRY_LATER = 1013;
+    /** Once this side has said its Close the other has so long to say its own. */
+    private static final int CLOSE_MS_MAX = 1_000;
+
+    /**
+     * What was asked for.
+     *
+     * @param target path and query as they came
+     * @param headers values by name in lower case
+     * @param upgrade whether a WebSocket is wanted
+     */
+    public record Request(String method, String target, Map<String, List<String>> headers, boolean upgrade) {
+        /** The value of a header that is there exactly once. */
+        public Optional<String> header(String name) {
+            List<String> values = headers.getOrDefault(name, List.of());
+            return values.size() == 1 ? Optional.of(values.getFirst()) : Optional.empty();
+        }
+    }
+
+    /** A request that is not answered as it wants to be, with the status that says so. */
+    public static final class Refused extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+        private final String why;
+
+        Refused(int status, String why) {
+            super(why);
+            this.status = status;
+            this.why = why;
+        }
+
+        /** For people. */
+        public String why() {
+            return why;
+        }
+
+        public int status() {
+            return status;
+        }
+    }
+
+    /** Takes the messages of a WebSocket, one at a time. */
+    public interface Messages {
+        void binary(byte[] message);
+
+        void text(String message);
+    }
+
+    private record Frame(int opcode, byte[] payload) {}
+
+    private final Socket socket;
+    private final int messageBytesMax;
+    private final Backlog backlog;
+    private String key = "";
+
+    /** Guards what waits to be sent. */
+    private final Object lock = new Object();
+
+    private final Deque<Frame> waiting = new ArrayDeque<>();
+    /** Waiting, being written and half received. */
+    private int held;
+
+    private boolean closing;
+    private boolean leftBehind;
+    private boolean closed;
+
+    /**
+     * A connection that was accepted.
+     *
+     * @param messageBytesMax the longest message that is taken
+     * @param backlog what may wait to be sent; whoever is further behind is dropped
+     */
+    public WebConnection(Socket socket, int messageBytesMax, Backlog backlog) {
+        this.socket = socket;
+        this.messageBytesMax = messageBytesMax;
+        this.backlog = backlog;
+        backlog.joins(this);
+    }
+
+    public InetSocketAddress remote() {
+        return (InetSocketAddress) socket.getRemoteSocketAddress();
+    }
+
+    /**
+     * Reads the head of the one request that is answered.
+     *
+     * @throws Refused for what is no request, or one with a body
+     */
+    public Request request() throws IOException, Refused {
+        socket.setTcpNoDelay(true);
+        try {
+            RequestHead request = RequestHead.read(socket);
+            // Nothing may come before the answer: neither a body nor frames nor another request.
+            if (request.more().length > 0) {
+                throw new HttpException(400, "more than a request");
+            }
+            return request(request.head());
+        } catch (HttpException wrong) {
+            throw new Refused(wrong.status, wrong.reason);
+        }
+    }
+
+    private Request request(HttpHead head) throws HttpException {
+        String[] line = head.line().split(" ", -1);
+        if (line.length != 3 || !line[2].equals("HTTP/1.1") || !line[1].startsWith("/")) {
+            throw new HttpException(400, "a request line that is none");
+        }
+        boolean body = head.headers().containsKey("transfer-encoding")
+                || !head.headers().getOrDefault("content-length", List.of("0")).equals(List.of("0"));
+        if (body) {
+            throw new HttpException(400, "a request with a body");
+        }
+        boolean upgrade = head.headers().containsKey("upgrade");
+        if (upgrade) {
+            key = WsHandshake.checkRequest(head, "/");
+        }
+        return new Request(line[0], line[1], head.headers(), upgrade);
+    }
+
+    /** Answers, and ends the connection. */
+    public void answer(int status, Map<String, String> headers, byte[] body, boolean withBody) throws IOException {
+        RequestHead.answer(socket, status, headers, "Content-Length: " + body.length);
+        if (withBody) {
+            socket.getOutputStream().write(body);
+        }
+        RequestHead.linger(socket, CLOSE_MS_MAX);
+    }
+
+    /**
+     * Reads the messages of the WebSocket until it ends. Where nothing comes for so long the other side is asked whether it is there, and
+     * given up when it says nothing to that either.
+     */
+    public void messages(Messages messages, int quietMs) throws IOException {
+        socket.setSoTimeout(quietMs);
+        Collected collected = new Collected(messages);
+        FrameReader frames = new FrameReader(true, true, collected);
+        InputStream in = socket.getInputStream();
+        byte[] bytes = new byte[READ_BYTES];
+        boolean asked = false;
+        try {
+            while (!collected.over) {
+                int count;
+                try {
+                    count = in.read(bytes);
+                } catch (SocketTimeoutException quiet) {
+                    if (asked || isLeftBehind()) {
+                        return;
+                    }
+                    asked = true;
+                    put(new Frame(FrameHead.PING, new byte[0]));
+                    continue;
+                }
+                if (count < 0) {
+                    return;
+                }
+                asked = false;
+                ByteBuffer piece = ByteBuffer.wrap(bytes, 0, count);
+                while (piece.hasRemaining()) {
+                    frames.read(piece);
+                }
+            }
+        } catch (FrameException wrong) {
+            dismiss(wrong.closeCode, wrong.reason);
+        } finally {
+            held(-collected.message.size());
+        }
+    }
+
+    /** Puts pieces together. */
+    private final class Collected implements FrameReader.Sink {
+        private final Messages messages;
+        private final ByteArrayOutputStream message = new ByteArrayOutputStream();
+        private boolean over;
+
+        Collected(Messages messages) {
+            this.messages = messages;
+        }
+
+        @Override
+        public void data(ByteBuffer piece) {
+            if (message.size() + piece.remaining() > messageBytesMax) {
+                over = true;
+                dismiss(FrameException.TOO_BIG, "a message has at most " + messageBytesMax + " bytes here");
+            } else if (!over) {
+                held(piece.remaining());
+                message.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
+            }
+        }
+
+        @Override
+        public void end(boolean text) {
+            if (over) {
+                return;
+            }
+            byte[] whole = message.toByteArray();
+            held(-whole.length);
+            message.reset();
+            if (text) {
+                messages.text(new String(whole, StandardCharsets.UTF_8));
+            } else {
+                messages.binary(whole);
+            }
+        }
+
+        @Override
+        public void ping(byte[] payload) {
+            put(new Frame(FrameHead.PONG, payload));
+        }
+
+        @Override
+        public void close(int code, String reason) {
+            over = true;
+            dismiss(FrameHead.NORMAL, "");
+        }
+    }
+
+    // ---- from any thread
+
+    /** Sends a message when its turn comes. */
+    public void send(byte[] message) {
+        put(new Frame(FrameHead.BINARY, message));
+    }
+
+    public void send(String message) {
+        put(new Frame(FrameHead.TEXT, message.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Says why it ends, and ends it. */
+    public void dismiss(int code, String why) {
+        put(new Frame(FrameHead.CLOSE, FrameHead.closing(code, why)));
+    }
+
+    private void put(Frame frame) {
+        synchronized (lock) {
+            if (closing || closed) {
+                return;
+            }
+            waiting.add(frame);
+            hold(frame);
+            closing = frame.opcode == FrameHead.CLOSE;
+            lock.notifyAll();
+        }
+        if (held() > backlog.eachMax()) {
+            leaveBehind();
+        }
+        backlog.relieve();
+    }
+
+    /** Whether it was given up since it took too little. */
+    public boolean isLeftBehind() {
+        synchronized (lock) {
+            return leftBehind;
+        }
+    }
+
+    /** What could be had back by giving it up. */
+    int held() {
+        synchronized (lock) {
+            return leftBehind ? 0 : held;
+        }
+    }
+
+    /** What will be free when it is closed, which is soon. */
+    int heldForNothing() {
+        synchronized (lock) {
+            return leftBehind ? held : 0;
+        }
+    }
+
+    /** Forgets what waits, and says so, if the other side still listens. */
+    void leaveBehind() {
+        synchronized (lock) {
+            if (leftBehind || closed) {
+                return;
+            }
+            leftBehind = true;
+            closing = true;
+            waiting.forEach(this::release);
+            waiting.clear();
+            Frame why = new Frame(FrameHead.CLOSE, FrameHead.closing(TRY_LATER, "too far behind"));
+            waiting.add(why);
+            hold(why);
+            lock.notifyAll();
+        }
+        Thread.ofVirtual().name("a browser left behind").start(this::end);
+    }
+
+    /** What it was being sent is held as long as it is connected. */
+    private void end() {
+        try {
+            Thread.sleep(CLOSE_MS_MAX);
+            close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException gone) {
+            // So it is.
+        }
+    }
+
+    private void hold(Frame frame) {
+        held += frame.payload.length;
+        backlog.hold(frame.payload);
+    }
+
+    private void release(Frame frame) {
+        held -= frame.payload.length;
+        backlog.release(frame.payload);
+    }
+
+    /** Of a message that is coming. */
+    private void held(int bytes) {
+        synchronized (lock) {
+            held += bytes;
+        }
+        backlog.hold(bytes);
+        if (bytes > 0) {
+            backlog.relieve();
+        }
+    }
+
+    /** Agrees to the WebSocket, and writes what is sent until the end; several messages at once where several wait. */
+    public void write() throws IOException, InterruptedException {
+        OutputStream out = socket.getOutputStream();
+        out.write(WsHandshake.answer(key).getBytes(StandardCharsets.ISO_8859_1));
+        boolean last = false;
+        while (!last) {
+            List<Frame> some = new ArrayList<>();
+            synchronized (lock) {
+                while (waiting.isEmpty() && !closed) {
+                    lock.wait();
+                }
+                if (closed) {
+                    return;
+                }
+                for (int bytes = 0; !waiting.isEmpty() && bytes < WRITE_BYTES; ) {
+                    Frame frame = waiting.remove();
+                    some.add(frame);
+                    bytes += frame.payload.length;
+                    last |= frame.opcode == FrameHead.CLOSE;
+                }
+            }
+            try {
+                write(some, out);
+            } finally {
+                synchronized (lock) {
+                    some.forEach(this::release);
+                }
+            }
+        }
+        socket.shutdownOutput();
+        socket.setSoTimeout(CLOSE_MS_MAX);
+    }
+
+    /** Short ones together; long ones are not copied. */
+    private static void write(List<Frame> frames, OutputStream out) throws IOException {
+        ByteArrayOutputStream some = new ByteArrayOutputStream();
+        for (Frame frame : frames) {
+            some.writeBytes(FrameHead.head(frame.opcode, frame.payload.length));
+            if (frame.payload.length < WRITE_BYTES) {
+                some.writeBytes(frame.payload);
+            } else {
+                some.writeTo(out);
+                some.reset();
+                out.write(frame.payload);
+            }
+        }
+        some.writeTo(out);
+    }
+
+    @Override
+    public void close() throws IOException {
+        backlog.leaves(this);
+        synchronized (lock) {
+            closed = true;
+            waiting.forEach(this::release);
+            waiting.clear();
+            lock.notifyAll();
+        }
+        socket.close();
+    }
+}

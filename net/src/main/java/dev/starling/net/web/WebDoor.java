@@ -1,0 +1,338 @@
+package dev.starling.net.web;
+
+import dev.starling.core.Bytes;
+import dev.starling.documents.Browser;
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Visit;
+import dev.starling.net.tcp.Backlog;
+import dev.starling.net.tcp.WebConnection;
+import dev.starling.net.tcp.WebConnection.Refused;
+import dev.starling.net.tcp.WebConnection.Request;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Where browsers come in: pages over HTTP, {@code y-websocket} at {@code ws://HOST:PORT/ROOM?password=…}, and the signalling of
+ * {@code y-webrtc} at {@code ws://HOST:PORT/}. For a network of people who may use it; in front of the internet belongs a server with TLS.
+ */
+public final class WebDoor implements AutoCloseable {
+    private static final int CONNECTIONS_MAX = 1_000;
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+    private static final int WAITING_BYTES_MAX = 64 << 20;
+    /** Of what the JVM may have: what all slow browsers together may hold of it. */
+    private static final int MEMORY_SHARE = 4;
+
+    private static final int QUIET_MS = 5_000;
+    private static final int MESSAGES_PER_SECOND_MAX = 500;
+    /** A code of WebSocket's. */
+    private static final int LEAVING = 1001;
+
+    private static final Map<String, String> HEADERS = Map.of(
+            "Content-Security-Policy",
+            "default-src 'self'; connect-src 'self' http: https: ws: wss:; img-src 'self' data:; base-uri 'none'; form-action 'none';"
+                    + " frame-ancestors 'none'; object-src 'none'",
+            "X-Content-Type-Options",
+            "nosniff",
+            "Referrer-Policy",
+            "no-referrer",
+            "Cache-Control",
+            "no-cache",
+            // Scripts of ours may stand in pages of others; what they may do there the origins decide.
+            "Access-Control-Allow-Origin",
+            "*",
+            "Cross-Origin-Resource-Policy",
+            "cross-origin");
+
+    /**
+     * Where to listen, and for whose pages.
+     *
+     * @param host an address of this machine; {@code 0.0.0.0} for all
+     * @param port 0 for any that is free
+     * @param origins of pages that may come beside our own and those of other peers in the same rooms, as {@code https://example.org};
+     *     {@code *} for all
+     * @param refused told why somebody was refused, for people
+     */
+    public record Settings(String host, int port, Set<String> origins, Consumer<String> refused) {
+        /** Checks what can be checked before it is tried. */
+        public Settings {
+            if (port < 0 || port > 65_535) {
+                throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+            }
+            origins = Set.copyOf(origins);
+        }
+
+        /** Our own pages alone. */
+        public static Settings of(String host, int port) {
+            return new Settings(host, port, Set.of(), why -> {});
+        }
+    }
+
+    private final ServerSocket listening;
+    private final Settings settings;
+    private final BrowserRooms rooms;
+    private final Site site;
+    private final Visitors visitors;
+    private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong refusals = new AtomicLong();
+    private final Backlog backlog;
+
+    private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, Backlog backlog) {
+        this.backlog = backlog;
+        this.listening = listening;
+        this.settings = settings;
+        this.rooms = rooms;
+        this.site = site;
+        visitors = new Visitors(settings.origins(), rooms::isDoor);
+    }
+
+    /**
+     * Begins to serve.
+     *
+     * @param site the pages; called with GET alone
+     * @throws LocalServer.PortTaken when somebody else listens there
+     */
+    public static WebDoor open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
+        long together = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
+        return open(rooms, settings, site, new Backlog(WAITING_BYTES_MAX, together));
+    }
+
+    static WebDoor open(BrowserRooms rooms, Settings settings, Site site, Backlog backlog) throws IOException {
+        ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
+        WebDoor door = new WebDoor(socket, settings, rooms, site, backlog);
+        Thread.ofVirtual().name("web door " + door.port()).start(door::accept);
+        return door;
+    }
+
+    /** Where it listens. */
+    public int port() {
+        return listening.getLocalPort();
+    }
+
+    /** Requests and connections that were refused. */
+    public long refusals() {
+        return refusals.get();
+    }
+
+    private void accept() {
+        while (!listening.isClosed()) {
+            try {
+                Socket socket = listening.accept();
+                if (connections.size() >= CONNECTIONS_MAX) {
+                    refused("more than " + CONNECTIONS_MAX + " connections");
+                    socket.close();
+                    continue;
+                }
+                WebConnection connection = new WebConnection(socket, MESSAGE_BYTES_MAX, backlog);
+                connections.add(connection);
+                Thread.ofVirtual().name("browser").start(() -> serve(connection));
+            } catch (IOException e) {
+                // The socket was closed, or the system is short of something: then there is no hurry.
+                pause();
+            }
+        }
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(10);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void refused(String why) {
+        refusals.incrementAndGet();
+        settings.refused().accept(why);
+    }
+
+    private void serve(WebConnection connection) {
+        try (connection) {
+            request(connection);
+        } catch (IOException gone) {
+            // Nobody is there to be told.
+        } finally {
+            connections.remove(connection);
+        }
+    }
+
+    private void request(WebConnection connection) throws IOException {
+        try {
+            Request request = connection.request();
+            String refusal = visitors.refusal(request);
+            if (!refusal.isEmpty()) {
+                refused(refusal);
+                answer(connection, request, WebAnswer.refusal(403, refusal));
+            } else if (request.upgrade()) {
+                visit(connection, request);
+            } else {
+                answer(connection, request, page(request));
+            }
+        } catch (Refused wrong) {
+            refused(wrong.why());
+            byte[] body = (wrong.why() + "\n").getBytes(StandardCharsets.UTF_8);
+            connection.answer(wrong.status(), Map.of("Content-Type", "text/plain; charset=utf-8"), body, true);
+        }
+    }
+
+    // ---- pages
+
+    private WebAnswer page(Request request) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return WebAnswer.refusal(405, "only GET and HEAD are served");
+        }
+        Target target = Target.of(request.target());
+        try {
+            return site.answer(new WebRequest("GET", "/" + target.path(), target.parameters(), ""));
+        } catch (RuntimeException e) {
+            return WebAnswer.refusal(500, "internal error: " + e.getClass().getSimpleName());
+        }
+    }
+
+    private static void answer(WebConnection connection, Request request, WebAnswer answer) throws IOException {
+        if (!(answer instanceof WebAnswer.Content(int status, String type, byte[] body))) {
+            throw new IllegalStateException("streams of events are not served here");
+        }
+        Map<String, String> headers = new LinkedHashMap<>(HEADERS);
+        headers.put("Content-Type", type);
+        connection.answer(status, headers, body, !request.method().equals("HEAD"));
+    }
+
+    // ---- rooms
+
+    /** What an address asks for: the path without its first slash, and the parameters. */
+    private record Target(String path, Map<String, String> parameters) {
+        static Target of(String target) {
+            int query = target.indexOf('?');
+            Map<String, String> parameters = new LinkedHashMap<>();
+            if (query >= 0) {
+                for (String parameter : target.substring(query + 1).split("&", -1)) {
+                    int equal = parameter.indexOf('=');
+                    if (equal > 0) {
+                        parameters.putIfAbsent(
+                                decoded(parameter.substring(0, equal)), decoded(parameter.substring(equal + 1)));
+                    }
+                }
+            }
+            String path = target.substring(1, query < 0 ? target.length() : query);
+            return new Target(decoded(path.replace("+", "%2B")), parameters);
+        }
+
+        private static String decoded(String text) {
+            try {
+                return URLDecoder.decode(text, StandardCharsets.UTF_8);
+            } catch (IllegalArgumentException e) {
+                return text;
+            }
+        }
+    }
+
+    private void visit(WebConnection connection, Request request) throws IOException {
+        Target target = Target.of(request.target());
+        Browser browser = new Browser() {
+            @Override
+            public void send(Bytes message) {
+                connection.send(message.shared());
+            }
+
+            @Override
+            public void send(String text) {
+                connection.send(text);
+            }
+
+            @Override
+            public void dismiss(int code, String why) {
+                if (code != LEAVING) {
+                    refused("a browser in the room \"" + target.path() + "\": " + why);
+                }
+                connection.dismiss(code, why);
+            }
+        };
+        Thread writer = Thread.ofVirtual().name("to a browser").start(() -> write(connection));
+        Pace pace = new Pace();
+        Visit visit = target.path().isEmpty()
+                ? rooms.signal(browser)
+                : rooms.enter(target.path(), target.parameters().getOrDefault("password", ""), browser);
+        try {
+            connection.messages(
+                    new WebConnection.Messages() {
+                        @Override
+                        public void binary(byte[] message) {
+                            pace.keep();
+                            visit.said(Bytes.wrap(message));
+                        }
+
+                        @Override
+                        public void text(String message) {
+                            pace.keep();
+                            visit.said(message);
+                        }
+                    },
+                    QUIET_MS);
+        } finally {
+            if (connection.isLeftBehind()) {
+                refused("a browser in the room \"" + target.path() + "\" takes less than it is sent");
+                visit.tooSlow();
+            }
+            visit.left();
+            finish(writer);
+        }
+    }
+
+    private static void write(WebConnection connection) {
+        try {
+            connection.write();
+        } catch (IOException gone) {
+            // The reading side learns it, too.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The last words have a moment to leave. */
+    private static void finish(Thread writer) {
+        try {
+            writer.join(500);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Who says more than people can is heard more slowly; the connection holds the rest back. */
+    private static final class Pace {
+        private long secondNs = System.nanoTime();
+        private int count;
+
+        void keep() {
+            long past = System.nanoTime() - secondNs;
+            if (past >= 1_000_000_000L) {
+                secondNs += past;
+                count = 0;
+            } else if (++count > MESSAGES_PER_SECOND_MAX) {
+                pause();
+            }
+        }
+    }
+
+    /** Frees the port, and sends everybody away; the rooms stay. */
+    @Override
+    public void close() {
+        try {
+            listening.close();
+        } catch (IOException e) {
+            // It listens no more in any case.
+        }
+        for (WebConnection connection : List.copyOf(connections)) {
+            connection.dismiss(LEAVING, "this peer is leaving");
+        }
+    }
+}

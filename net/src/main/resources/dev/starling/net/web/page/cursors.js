@@ -1,0 +1,265 @@
+// Everybody's cursors on any page, and '/' to say something:
+//   <script type="module" src="http://HOST:PORT/-/cursors.js?room=NAME"></script>
+import { Room } from './room.js'
+
+const BIRDS = ['Starling', 'Robin', 'Wren', 'Finch', 'Swift', 'Heron', 'Lark', 'Magpie', 'Plover', 'Siskin', 'Dunnock', 'Avocet', 'Curlew', 'Linnet', 'Osprey', 'Puffin', 'Kestrel', 'Tern']
+export const COLOURS = ['#0b7285', '#c2255c', '#5f3dc4', '#2b8a3e', '#c4510a', '#1864ab', '#9c36b5', '#7a5b00', '#c92a2a', '#087f5b']
+const FOLLOW_MS = 45
+const SAID_MS = 6000
+const LINE_CHARS_MAX = 300
+const STYLE = `
+:host { all: initial; position: fixed; inset: 0; overflow: hidden; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
+.cursor { position: absolute; left: 0; top: 0; will-change: transform; transition: opacity .25s; --colour: #0b7285; }
+.cursor.new { opacity: 0; }
+svg { display: block; width: 18px; height: 22px; fill: var(--colour); stroke: #fff; stroke-width: 1.5; filter: drop-shadow(0 1px 2px rgb(0 0 0 / .35)); }
+.label { position: absolute; left: 14px; top: 17px; max-width: 260px; width: max-content; padding: 3px 9px; border-radius: 4px 12px 12px 12px; background: var(--colour); color: #fff; box-shadow: 0 1px 4px rgb(0 0 0 / .25); overflow-wrap: anywhere; white-space: pre-wrap; }
+.label.says { font-size: 14px; padding: 6px 11px; }
+.label small { display: block; font-size: 11px; opacity: .85; }
+.label.says small:empty { display: none; }
+.line { position: absolute; pointer-events: auto; width: 240px; padding: 7px 12px; border: 0; outline: 0; border-radius: 4px 14px 14px 14px; font: inherit; font-size: 14px; color: #fff; background: var(--colour); box-shadow: 0 2px 8px rgb(0 0 0 / .3); }
+.line::placeholder { color: rgb(255 255 255 / .8); }
+.heard { position: absolute; left: 16px; bottom: 16px; display: grid; gap: 6px; max-width: min(340px, calc(100vw - 32px)); }
+.heard div { justify-self: start; padding: 7px 12px; border-radius: 12px; background: #14212f; color: #fff; overflow-wrap: anywhere; box-shadow: 0 2px 8px rgb(0 0 0 / .3); }
+.heard b { margin-right: 6px; }
+@media (prefers-reduced-motion: reduce) { .cursor { transition: none; } }
+`
+
+const remembered = {
+  get name() { try { return localStorage.getItem('starling-name') } catch { return null } },
+  set name(value) { try { localStorage.setItem('starling-name', value) } catch { /* the browser keeps nothing here */ } },
+}
+
+const short = (value, most) => (typeof value === 'string' ? value : '').slice(0, most)
+export const nameOf = state => short(state?.user?.name, 40) || 'somebody'
+export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(state?.user?.color) ? state.user.color : '#52657a')
+
+/** Where on the page something is: elements marked with data-cursors are the same on every screen, whatever its width. */
+const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
+const place = (x, y) => {
+  const all = areas()
+  const hit = document.elementsFromPoint(x, y).map(element => element.closest('[data-cursors]')).find(Boolean)
+  const index = Math.max(0, all.indexOf(hit))
+  const box = all[index].getBoundingClientRect()
+  const share = (part, whole) => Math.round(Math.min(1, Math.max(0, part / (whole || 1))) * 65535)
+  return [Math.min(255, index), share(x - box.left, box.width), share(y - box.top, box.height)]
+}
+
+class Cursor {
+  at = null
+  target = null
+  constructor(layer) {
+    this.box = document.createElement('div')
+    this.box.className = 'cursor new'
+    const arrow = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
+    arrow.setAttribute('viewBox', '0 0 18 22')
+    const path = document.createElementNS('http://www.w3.org/2000/svg', 'path')
+    path.setAttribute('d', 'M2 2v15.2l4-3.7 2.6 6 2.9-1.2-2.6-5.9H15z')
+    arrow.append(path)
+    this.label = document.createElement('div')
+    this.label.className = 'label'
+    this.who = document.createElement('small')
+    this.text = document.createElement('span')
+    this.label.append(this.who, this.text)
+    this.box.append(arrow, this.label)
+    layer.append(this.box)
+  }
+  shows(state) {
+    const says = short(state.chat, LINE_CHARS_MAX)
+    this.box.style.setProperty('--colour', colourOf(state))
+    // Text alone: what somebody calls himself or says is never read as HTML.
+    this.who.textContent = says ? nameOf(state) : ''
+    this.text.textContent = says || nameOf(state)
+    this.label.classList.toggle('says', says !== '')
+  }
+  goesTo([area, x, y]) {
+    this.target = { area, x, y }
+    if (!this.at || this.at.area !== area) this.at = { ...this.target }
+    this.box.classList.remove('new')
+  }
+  /** A part of the way; false when it is there. */
+  step(ms) {
+    if (!this.target) return false
+    const share = 1 - Math.exp(-ms / FOLLOW_MS)
+    const [dx, dy] = [this.target.x - this.at.x, this.target.y - this.at.y]
+    const there = Math.abs(dx) + Math.abs(dy) < 12
+    this.at.x += there ? dx : dx * share
+    this.at.y += there ? dy : dy * share
+    return !there
+  }
+  draw(boxes) {
+    if (!this.at) return
+    const box = boxes[this.at.area] ?? boxes[0]
+    this.box.style.transform = `translate(${(box.left + (this.at.x / 65535) * box.width).toFixed(1)}px, ${(box.top + (this.at.y / 65535) * box.height).toFixed(1)}px)`
+  }
+}
+
+/** Shows everybody's cursor in a room, and ours to them. */
+export function showCursors(room, { heard = true } = {}) {
+  const host = document.createElement('div')
+  const shadow = host.attachShadow({ mode: 'open' })
+  const sheet = new CSSStyleSheet()
+  sheet.replaceSync(STYLE)
+  shadow.adoptedStyleSheets = [sheet]
+  document.documentElement.append(host)
+  const cursors = new Map()
+  const glimpses = new Map()
+  const pointer = { x: innerWidth / 2, y: innerHeight / 2 }
+  let frame = 0, lastMs = 0
+
+  const draw = now => {
+    frame = 0
+    const ms = Math.min(100, now - lastMs)
+    lastMs = now
+    const boxes = areas().map(area => area.getBoundingClientRect())
+    let moving = false
+    for (const cursor of cursors.values()) {
+      moving = cursor.step(ms) || moving
+      cursor.draw(boxes)
+    }
+    if (moving) soon()
+  }
+  const soon = () => {
+    if (!frame) {
+      if (performance.now() - lastMs > 100) lastMs = performance.now() - 16
+      frame = requestAnimationFrame(draw)
+    }
+  }
+  const point = (client, bytes) => {
+    if (bytes.length !== 5) return
+    const where = [bytes[0], bytes[1] * 256 + bytes[2], bytes[3] * 256 + bytes[4]]
+    glimpses.set(client, where)
+    cursors.get(client)?.goesTo(where)
+    soon()
+  }
+
+  room.addEventListener('glimpse', ({ detail }) => point(detail.client, detail.bytes))
+  room.addEventListener('people', () => {
+    for (const [client, cursor] of cursors) {
+      if (!room.people.has(client)) {
+        cursor.box.remove()
+        cursors.delete(client)
+        glimpses.delete(client)
+      }
+    }
+    for (const [client, state] of room.people) {
+      if (client === room.id) continue
+      if (!cursors.has(client)) {
+        cursors.set(client, new Cursor(shadow))
+        if (glimpses.has(client)) cursors.get(client).goesTo(glimpses.get(client))
+      }
+      cursors.get(client).shows(state)
+    }
+    soon()
+  })
+  addEventListener('scroll', soon, { passive: true, capture: true })
+  addEventListener('resize', soon)
+  addEventListener('pointermove', event => {
+    pointer.x = event.clientX
+    pointer.y = event.clientY
+    const [area, x, y] = place(pointer.x, pointer.y)
+    room.glimpse(area, x >> 8, x & 255, y >> 8, y & 255)
+  }, { passive: true })
+
+  // ---- saying something
+
+  let line = null, fading = 0
+  const end = () => {
+    line?.remove()
+    line = null
+  }
+  const ask = () => {
+    clearTimeout(fading)
+    line = document.createElement('input')
+    line.className = 'line'
+    line.placeholder = 'Say something'
+    line.maxLength = LINE_CHARS_MAX
+    line.setAttribute('aria-label', 'Say something to everybody here')
+    line.style.setProperty('--colour', colourOf(room.people.get(room.id)))
+    line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
+    line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
+    line.addEventListener('input', () => room.show({ chat: line.value }))
+    line.addEventListener('blur', end)
+    line.addEventListener('keydown', event => {
+      event.stopPropagation()
+      if (event.key === 'Escape') {
+        room.show({ chat: undefined })
+        end()
+      } else if (event.key === 'Enter' && !event.isComposing) {
+        if (line.value.trim()) {
+          room.say(line.value.trim())
+          fading = setTimeout(() => room.show({ chat: undefined }), SAID_MS)
+        }
+        end()
+      }
+    })
+    shadow.append(line)
+    line.focus()
+  }
+  addEventListener('keydown', event => {
+    const writes = event.composedPath()[0]?.closest?.('input, textarea, select, [contenteditable]')
+    if (event.key === '/' && !writes && !event.ctrlKey && !event.metaKey && !event.altKey) {
+      event.preventDefault()
+      ask()
+    }
+  })
+
+  if (heard) {
+    // Those who have no cursor, such as 'starling chat', are heard in a corner.
+    const corner = document.createElement('div')
+    corner.className = 'heard'
+    shadow.append(corner)
+    const since = Date.now()
+    setTimeout(async () => {
+      const doc = await room.document()
+      doc.getArray('chat').observe(change => {
+        for (const { from, text, at } of change.changes.delta.flatMap(step => step.insert ?? [])) {
+          const seen = [...room.people.values()].some(state => nameOf(state) === from)
+          if (typeof text !== 'string' || at < since || seen) continue
+          const box = document.createElement('div')
+          const who = document.createElement('b')
+          who.textContent = short(from, 40)
+          box.append(who, short(text, LINE_CHARS_MAX))
+          corner.append(box)
+          setTimeout(() => box.remove(), 2 * SAID_MS)
+        }
+      })
+    }, 500)
+  }
+}
+
+/** Comes into a room with a colour and a name: the one from the last time, or a bird's that nobody else here has. */
+export function enter(server, name, password) {
+  const room = new Room(server, name, password)
+  const take = () => {
+    const others = [...room.people].filter(([client]) => client < room.id).map(([, state]) => state)
+    const free = (all, taken) => {
+      const left = all.filter(one => !others.some(state => taken(state) === one))
+      return (left.length ? left : all)[room.id % (left.length || all.length)]
+    }
+    const mine = room.people.get(room.id)?.user
+    const again = !mine || others.some(state => nameOf(state) === mine.name || colourOf(state) === mine.color)
+    if (again) {
+      const user = { name: remembered.name || free(BIRDS, nameOf), color: free(COLOURS, colourOf) }
+      if (user.name !== mine?.name || user.color !== mine?.color) room.show({ user })
+    }
+  }
+  take()
+  room.addEventListener('people', take)
+  // Whoever is here for a while keeps what he is.
+  setTimeout(() => room.removeEventListener('people', take), 3000)
+  return room
+}
+
+/** Others call us by another name from now on. */
+export function rename(room, name) {
+  remembered.name = name
+  room.show({ user: { ...room.people.get(room.id).user, name: name || 'somebody' } })
+}
+
+// On a page of somebody else: the address says which room.
+const here = new URL(import.meta.url)
+if (here.searchParams.has('room')) {
+  const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? '')
+  showCursors(room)
+  window.starlingRoom = room
+}

@@ -1,0 +1,199 @@
+// The page of a room: a drawing board, a text and a chat in one document, with everybody's cursors above.
+import { COLOURS, colourOf, enter, nameOf, rename, showCursors } from './cursors.js'
+
+const $ = id => document.getElementById(id)
+const name = decodeURIComponent(location.pathname.slice(1)) || 'lobby'
+const room = enter(location.origin, name, decodeURIComponent(location.hash.slice(1)))
+showCursors(room, { heard: false })
+window.starlingRoom = room
+document.title = `${name} · Starling`
+$('room').textContent = name
+
+// ---- who is here
+
+const people = () => {
+  $('people').replaceChildren(...[...room.people].slice(0, 60).map(([client, state]) => {
+    const item = document.createElement('li')
+    item.textContent = nameOf(state) + (client === room.id ? ' (you)' : '')
+    item.title = nameOf(state)
+    item.style.setProperty('--colour', colourOf(state))
+    return item
+  }))
+  if (document.activeElement !== $('name')) $('name').value = nameOf(room.people.get(room.id))
+}
+room.addEventListener('people', people)
+people()
+$('name').addEventListener('change', () => rename(room, $('name').value.trim()))
+
+let waiting = 0
+room.addEventListener('status', () => {
+  clearTimeout(waiting)
+  // The next peer is mostly there before anybody has read that the last one is gone.
+  if (room.connected) $('status').textContent = ''
+  else waiting = setTimeout(() => { $('status').textContent = 'Nobody answers. Trying again; what you write meanwhile is kept.' }, 1000)
+})
+room.addEventListener('refused', ({ detail }) => {
+  $('status').textContent = detail || 'Not let in.'
+  $('locked').showModal()
+})
+$('open').addEventListener('submit', event => {
+  event.preventDefault()
+  location.hash = encodeURIComponent($('password').value)
+  room.again($('password').value)
+  $('locked').close()
+})
+
+// ---- inviting
+
+$('share').addEventListener('click', async () => {
+  const ask = path => fetch(`${room.server}/-/${path}`).then(answer => (answer.ok ? answer.text() : ''), () => '')
+  const origin = JSON.parse((await ask('invite.json')) || '{}').address || room.server
+  $('address').value = `${origin}/${encodeURIComponent(name)}${location.hash}`
+  const picture = await ask(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name) + location.hash)}`)
+  $('code').hidden = !picture
+  $('code').src = `data:image/svg+xml,${encodeURIComponent(picture)}`
+  const query = `room=${encodeURIComponent(name)}${room.password ? `&password=${encodeURIComponent(room.password)}` : ''}`
+  $('embed').value = `<script type="module" src="${origin}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
+  $('invite').showModal()
+})
+$('copy').addEventListener('click', () => {
+  $('address').select()
+  // Without TLS browsers have no other way to the clipboard.
+  document.execCommand('copy')
+})
+
+const doc = await room.document()
+
+// ---- the text
+
+const text = doc.getText('text'), area = $('text')
+const shown = () => text.toString()
+area.value = shown()
+area.disabled = false
+area.addEventListener('input', () => {
+  const before = shown(), after = area.value, most = Math.min(before.length, after.length)
+  let from = 0, to = 0
+  while (from < most && before[from] === after[from]) from++
+  while (to < most - from && before[before.length - 1 - to] === after[after.length - 1 - to]) to++
+  // Letters of two units stay whole.
+  if (from > 0 && /[\ud800-\udbff]/.test(before[from - 1] + after[from - 1])) from--
+  if (to > 0 && /[\udc00-\udfff]/.test(before[before.length - to] + after[after.length - to])) to--
+  doc.transact(() => {
+    text.delete(from, before.length - to - from)
+    text.insert(from, after.slice(from, after.length - to))
+  })
+})
+text.observe((change, transaction) => {
+  if (transaction.local) return
+  const at = [area.selectionStart, area.selectionEnd], top = area.scrollTop
+  let index = 0
+  for (const step of change.delta) {
+    if (step.retain) index += step.retain
+    const grows = typeof step.insert === 'string' ? step.insert.length : 0, shrinks = step.delete ?? 0
+    for (const end of [0, 1]) {
+      if (at[end] > index) at[end] = Math.max(index, at[end] - shrinks) + (at[end] - shrinks >= index ? grows : 0)
+    }
+    index += grows
+  }
+  area.value = shown()
+  area.setSelectionRange(...at)
+  area.scrollTop = top
+})
+
+// ---- the board: pieces of lines, [colour, x, y, x, y, …] in parts of ten thousand
+
+const board = doc.getArray('board'), canvas = $('board'), pen = canvas.getContext('2d')
+const INKS = ['#14212f', ...COLOURS.slice(0, 5)]
+const WHOLE = 10000
+let ink = 0
+const paint = piece => {
+  if (!Array.isArray(piece) || piece.length < 5 || !piece.every(Number.isFinite)) return
+  const scale = Math.min(devicePixelRatio, 2)
+  pen.strokeStyle = INKS[piece[0]] ?? INKS[0]
+  pen.lineWidth = 3 * scale
+  pen.lineCap = pen.lineJoin = 'round'
+  pen.beginPath()
+  for (let i = 1; i + 1 < piece.length; i += 2) pen.lineTo((piece[i] / WHOLE) * canvas.width, (piece[i + 1] / WHOLE) * canvas.height)
+  pen.stroke()
+}
+const redraw = () => {
+  const scale = Math.min(devicePixelRatio, 2)
+  canvas.width = canvas.clientWidth * scale
+  canvas.height = canvas.clientHeight * scale
+  board.forEach(paint)
+}
+new ResizeObserver(redraw).observe(canvas)
+board.observe(change => {
+  const steps = change.changes.delta
+  if (steps.some(step => step.delete)) redraw()
+  else steps.forEach(step => step.insert?.forEach(paint))
+})
+const PIECE_MS = 50
+let piece = null, leaving = 0
+const spot = event => {
+  const box = canvas.getBoundingClientRect()
+  return [((event.clientX - box.left) / box.width) * WHOLE, ((event.clientY - box.top) / box.height) * WHOLE].map(Math.round)
+}
+const leave = () => {
+  clearTimeout(leaving)
+  leaving = 0
+  if (piece.length > 3) board.push([piece])
+  piece = [ink, ...piece.slice(-2)]
+}
+canvas.addEventListener('pointerdown', event => {
+  canvas.setPointerCapture(event.pointerId)
+  piece = [ink, ...spot(event)]
+})
+canvas.addEventListener('pointermove', event => {
+  if (!piece) return
+  piece.push(...spot(event))
+  leaving ||= setTimeout(leave, PIECE_MS)
+})
+const lift = () => {
+  if (!piece) return
+  if (piece.length === 3) piece.push(piece[1], piece[2] + 1)
+  leave()
+  piece = null
+}
+canvas.addEventListener('pointerup', lift)
+canvas.addEventListener('pointercancel', lift)
+$('clear').addEventListener('click', () => board.delete(0, board.length))
+$('pens').append(...INKS.map((colour, index) => {
+  const button = document.createElement('button')
+  button.type = 'button'
+  button.style.setProperty('--colour', colour)
+  button.setAttribute('role', 'radio')
+  button.setAttribute('aria-label', `Pen ${index + 1}`)
+  button.setAttribute('aria-checked', index === ink)
+  button.addEventListener('click', () => {
+    ink = index
+    for (const [at, other] of [...$('pens').children].entries()) other.setAttribute('aria-checked', at === ink)
+  })
+  return button
+}))
+
+// ---- the chat, which 'starling chat' has, too
+
+const LINES_SHOWN = 200
+const chat = doc.getArray('chat'), lines = $('lines')
+const saidNow = () => {
+  const low = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
+  const all = chat.toArray().filter(line => typeof line?.text === 'string').slice(-LINES_SHOWN)
+  lines.replaceChildren(...all.map(line => {
+    const item = document.createElement('li'), who = document.createElement('b'), when = document.createElement('time')
+    who.textContent = String(line.from ?? 'somebody').slice(0, 64)
+    const at = new Date(Number(line.at))
+    when.textContent = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
+    item.append(when, who, line.text.slice(0, 4000))
+    return item
+  }))
+  if (low) lines.scrollTop = lines.scrollHeight
+}
+chat.observe(saidNow)
+saidNow()
+$('say').addEventListener('submit', event => {
+  event.preventDefault()
+  const line = $('line').value.trim()
+  if (line) room.say(line)
+  $('line').value = ''
+})

@@ -1,0 +1,296 @@
+// A room at any Starling peer: who is here, where they point, and a document. It speaks y-websocket's protocol, and two messages more.
+
+const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
+const RENEWAL_MS = 15000
+const QUIET_MS = 4000
+const GLIMPSE_MS = 40
+const text = new TextEncoder()
+const plain = new TextDecoder()
+
+/** Numbers and texts as Yjs writes them. */
+class Writer {
+  bytes = []
+  uint(number) {
+    while (number > 127) {
+      this.bytes.push((number % 128) | 128)
+      number = Math.floor(number / 128)
+    }
+    this.bytes.push(number)
+    return this
+  }
+  raw(bytes) {
+    for (const byte of bytes) this.bytes.push(byte)
+    return this
+  }
+  block(bytes) {
+    return this.uint(bytes.length).raw(bytes)
+  }
+}
+
+class Reader {
+  at = 0
+  constructor(bytes) {
+    this.bytes = bytes
+  }
+  uint() {
+    let number = 0
+    for (let unit = 1; ; unit *= 128) {
+      if (this.at >= this.bytes.length) throw new RangeError('a message ends too early')
+      const byte = this.bytes[this.at++]
+      number += (byte & 127) * unit
+      if (byte < 128) return number
+    }
+  }
+  block() {
+    const length = this.uint()
+    return this.bytes.subarray(this.at, (this.at += length))
+  }
+  text() {
+    return plain.decode(this.block())
+  }
+}
+
+export class Room extends EventTarget {
+  /** The number that awareness and the document know this page by. */
+  id = crypto.getRandomValues(new Uint32Array(1))[0]
+  /** What everybody shows, by number; also we ourselves. */
+  people = new Map()
+  connected = false
+  #clocks = new Map()
+  #clock = 0
+  #shown = {}
+  #doors = []
+  #at = 0
+  #failures = 0
+  #socket = null
+  #heardMs = 0
+  #over = false
+  #glimpse = null
+  #glimpseMs = 0
+  #glimpseTimer = 0
+  #doc = null
+
+  /**
+   * @param server where to begin, as http://HOST:PORT; others are found when it is gone
+   * @param name the room's
+   */
+  constructor(server, name, password = '') {
+    super()
+    this.name = name
+    this.password = password
+    this.#doors = [server]
+    addEventListener('pagehide', event => event.persisted || this.leave())
+    setInterval(() => this.#look(), 1000)
+    this.#connect()
+  }
+
+  get server() {
+    return this.#doors[this.#at % this.#doors.length]
+  }
+
+  #tell(name, detail) {
+    this.dispatchEvent(new CustomEvent(name, { detail }))
+  }
+
+  // ---- the connection
+
+  #connect() {
+    const query = this.password ? `?password=${encodeURIComponent(this.password)}` : ''
+    const socket = new WebSocket(`${this.server.replace(/^http/, 'ws')}/${encodeURIComponent(this.name)}${query}`)
+    socket.binaryType = 'arraybuffer'
+    this.#socket = socket
+    this.#heardMs = performance.now()
+    socket.onopen = () => {
+      this.connected = true
+      this.#send(new Writer().uint(GLIMPSE))
+      this.#showAgain()
+      this.#greet()
+      this.#tell('status')
+    }
+    socket.onmessage = event => {
+      this.#failures = 0
+      this.#heardMs = performance.now()
+      this.#heard(new Reader(new Uint8Array(event.data)))
+    }
+    socket.onclose = event => this.#lost(socket, event.code, event.reason)
+  }
+
+  #lost(socket, code, reason) {
+    if (socket !== this.#socket) return
+    this.#socket = null
+    this.connected = false
+    if (this.#over) return
+    if (code >= 4400 && code < 4500) {
+      this.#tell('refused', reason)
+      return
+    }
+    // The next one, which is there already: the others in the room should not see us go.
+    this.#at++
+    const wait = this.#failures++ < this.#doors.length ? 50 * Math.random() : Math.min(2500, 200 * 2 ** (this.#failures - this.#doors.length))
+    setTimeout(() => this.#over || this.#connect(), wait)
+    this.#tell('status')
+  }
+
+  /** Once a second. A peer that has lost its network says no goodbye. */
+  #look() {
+    const quiet = performance.now() - this.#heardMs
+    if (this.#socket && quiet > (this.connected ? 3 * QUIET_MS : QUIET_MS)) {
+      const dead = this.#socket
+      dead.close()
+      this.#lost(dead, 1006, '')
+    } else if (this.connected && quiet > QUIET_MS) {
+      this.#send(new Writer().uint(QUERY))
+    }
+    if (this.connected && Date.now() - this.#shownMs > RENEWAL_MS) this.#showAgain()
+  }
+
+  #send(writer) {
+    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(new Uint8Array(writer.bytes))
+  }
+
+  leave() {
+    this.#over = true
+    this.#send(new Writer().uint(AWARENESS).block(this.#encoded(null)))
+    this.#socket?.close()
+  }
+
+  /** Comes again after it was refused, with another password. */
+  again(password) {
+    this.password = password
+    this.#connect()
+  }
+
+  // ---- who is here
+
+  #shownMs = 0
+
+  /** Shows these fields of oneself, beside those from before. */
+  show(fields) {
+    this.#shown = { ...this.#shown, ...fields }
+    this.#showAgain()
+  }
+
+  #encoded(state) {
+    return new Writer().uint(1).uint(this.id).uint(++this.#clock).block(text.encode(JSON.stringify(state))).bytes
+  }
+
+  #showAgain() {
+    this.#shownMs = Date.now()
+    this.people.set(this.id, this.#shown)
+    this.#send(new Writer().uint(AWARENESS).block(this.#encoded(this.#shown)))
+    this.#tell('people')
+  }
+
+  #heard(message) {
+    switch (message.uint()) {
+      case SYNC: return this.#sync(message)
+      case AWARENESS: return this.#aware(new Reader(message.block()))
+      case GLIMPSE: return this.#glimpsed(message)
+      case DOORS: return this.#told(message)
+    }
+  }
+
+  #aware(message) {
+    for (let left = message.uint(); left > 0; left--) {
+      const client = message.uint(), clock = message.uint(), state = JSON.parse(message.text())
+      if (client === this.id) {
+        if (state === null && clock >= this.#clock) {
+          // Others take us for gone.
+          this.#clock = clock
+          this.#showAgain()
+        }
+        continue
+      }
+      const known = this.#clocks.get(client) ?? 0
+      if (clock > known || (clock === known && state === null)) {
+        this.#clocks.set(client, clock)
+        if (state === null) this.people.delete(client)
+        else this.people.set(client, state)
+      }
+    }
+    this.#tell('people')
+  }
+
+  // ---- where they point
+
+  /** A few bytes that are worth nothing soon. */
+  glimpse(...bytes) {
+    this.#glimpse = bytes
+    if (this.#glimpseTimer) return
+    const wait = Math.max(0, this.#glimpseMs + GLIMPSE_MS - performance.now())
+    const leave = () => {
+      this.#glimpseTimer = 0
+      this.#glimpseMs = performance.now()
+      this.#send(new Writer().uint(GLIMPSE).raw(this.#glimpse))
+    }
+    if (wait === 0) leave()
+    else this.#glimpseTimer = setTimeout(leave, wait)
+  }
+
+  #glimpsed(message) {
+    // An empty one in return: the next may come. Whoever is slow thus gets the latest and no queue.
+    this.#send(new Writer().uint(GLIMPSE))
+    for (let left = message.uint(); left > 0; left--) {
+      const client = message.uint(), bytes = message.block()
+      if (client !== this.id) this.#tell('glimpse', { client, bytes })
+    }
+  }
+
+  /** Where else the room is. The order stays, so that a lost server is not tried first. */
+  #told(message) {
+    const doors = []
+    for (let left = message.uint(); left > 0; left--) doors.push(message.text())
+    const here = this.server
+    this.#doors = [here, ...new Set([...doors, ...this.#doors].filter(door => door !== here))].slice(0, 32)
+    this.#at = 0
+    this.#tell('status')
+  }
+
+  get doors() {
+    return this.#doors
+  }
+
+  /** STUN and TURN servers that this peer offers, for an RTCPeerConnection of one's own. */
+  async iceServers() {
+    const answer = await fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`)
+    return answer.ok ? answer.json() : []
+  }
+
+  // ---- the document
+
+  #opening = null
+
+  /** The document of the room, with Yjs; loaded when it is first asked for. */
+  document() {
+    return (this.#opening ??= import('./yjs.js').then(Y => {
+      const doc = new Y.Doc()
+      doc.clientID = this.id
+      doc.on('update', (update, origin) => {
+        if (origin !== this) this.#send(new Writer().uint(SYNC).uint(2).block(update))
+      })
+      this.#doc = { doc, Y }
+      this.#greet()
+      return doc
+    }))
+  }
+
+  #greet() {
+    if (this.#doc) this.#send(new Writer().uint(SYNC).uint(0).block(this.#doc.Y.encodeStateVector(this.#doc.doc)))
+  }
+
+  #sync(message) {
+    if (!this.#doc) return
+    const { doc, Y } = this.#doc
+    const kind = message.uint(), content = message.block()
+    if (kind === 0) this.#send(new Writer().uint(SYNC).uint(1).block(Y.encodeStateAsUpdate(doc, content)))
+    else Y.applyUpdate(doc, content, this)
+    if (kind === 1) this.#tell('synced')
+  }
+
+  /** Says a line to everybody, also to those who come later and to 'starling chat'. */
+  async say(line) {
+    const doc = await this.document()
+    const id = [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, '0')).join('')
+    doc.getArray('chat').push([{ id, from: this.#shown.user?.name ?? 'somebody', text: line, at: Date.now() }])
+  }
+}

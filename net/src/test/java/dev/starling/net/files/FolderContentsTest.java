@@ -1,0 +1,104 @@
+package dev.starling.net.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.starling.transfer.Listing;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What of a disk is given. */
+class FolderContentsTest {
+    @TempDir
+    private Path folder;
+
+    private Path file(String name, String content) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, content);
+    }
+
+    private static List<String> paths(FolderContents contents) {
+        return contents.listing().entries().stream().map(Listing.Entry::path).toList();
+    }
+
+    private static String all(FolderContents contents) {
+        byte[] bytes = new byte[(int) contents.listing().bytes()];
+        contents.read(0, bytes, 0, bytes.length);
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void several_come_in_a_folder_that_is_called_as_the_one_they_lie_in() throws IOException {
+        List<Path> paths = List.of(file("trip/b/2.txt", "two"), file("trip/1.txt", "one"), folder.resolve("trip/b"));
+        try (FolderContents contents = FolderContents.of(paths)) {
+            assertThat(contents.listing().name()).isEqualTo("trip");
+            assertThat(contents.listing().folder()).isTrue();
+            assertThat(paths(contents)).containsExactly("1.txt", "2.txt", "b", "b/2.txt");
+            assertThat(all(contents)).isEqualTo("onetwotwo");
+        }
+    }
+
+    @Test
+    void two_of_one_name_are_both_given() throws IOException {
+        List<Path> paths = List.of(file("x/notes", "one"), file("y/notes", "two"));
+        try (FolderContents contents = FolderContents.of(paths)) {
+            assertThat(paths(contents)).containsExactly("notes", "notes (2)");
+            assertThat(all(contents)).isEqualTo("onetwo");
+        }
+    }
+
+    @Test
+    void one_that_is_not_there_is_named() throws IOException {
+        List<Path> paths = List.of(file("there", ""), folder.resolve("gone"));
+        assertThatThrownBy(() -> FolderContents.of(paths)).hasMessageContaining("gone");
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void what_cannot_be_read_is_left_out_where_the_rest_is_enough() throws IOException {
+        file("open", "blue");
+        Path secret = file("secret", "red");
+        Files.setPosixFilePermissions(secret, Set.of());
+        assumeFalse(Files.isReadable(secret), "root reads everything");
+        assertThatThrownBy(() -> FolderContents.of(folder)).hasMessageContaining("secret: permission denied");
+        try (FolderContents contents = FolderContents.readable(folder)) {
+            assertThat(paths(contents)).containsExactly("open");
+            assertThat(contents.leftOut()).containsExactly("secret (permission denied)");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void files_whose_names_are_no_text_are_given_under_another() throws IOException {
+        for (String bytes : List.of("%FE", "%FF")) {
+            Files.writeString(Path.of(URI.create(folder.toUri() + "odd" + bytes)), bytes);
+        }
+        try (FolderContents contents = FolderContents.of(folder)) {
+            assertThat(paths(contents)).containsExactly("odd\uFFFD", "odd\uFFFD (2)");
+            assertThat(all(contents)).contains("%FE", "%FF");
+            assertThat(contents.changed()).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void a_link_to_a_folder_gives_what_is_in_it() throws IOException {
+        file("real/egg", "blue");
+        Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("real"));
+        try (FolderContents contents = FolderContents.of(link)) {
+            assertThat(contents.listing().name()).isEqualTo("link");
+            assertThat(all(contents)).isEqualTo("blue");
+        }
+    }
+}

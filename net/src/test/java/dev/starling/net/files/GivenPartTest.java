@@ -1,0 +1,64 @@
+package dev.starling.net.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files that somebody has and gives to others. */
+class GivenPartTest {
+    @TempDir
+    private Path folder;
+
+    private Path film;
+    private final Listing listing = Listing.file("film", 4, 0, 0);
+
+    @BeforeEach
+    void write() throws IOException {
+        film = folder.resolve("film");
+        Files.write(film, new byte[] {1, 2, 3, 4});
+        Files.setLastModifiedTime(film, FileTime.fromMillis(1_000));
+    }
+
+    @Test
+    void they_are_read_and_never_written() throws IOException {
+        try (Store.Part part = GivenPart.of(film, listing, 3)) {
+            assertThat(part.present().cardinality()).isEqualTo(3);
+            byte[] read = new byte[4];
+            part.read(1, read, 0, 3);
+            assertThat(read).containsExactly(2, 3, 4, 0);
+            assertThatThrownBy(() -> part.write(0, read, 0, 4)).isInstanceOf(PeerException.class);
+        }
+        assertThat(film).hasBinaryContent(new byte[] {1, 2, 3, 4});
+    }
+
+    @Test
+    void one_of_another_length_is_not_taken() {
+        assertThatThrownBy(() -> GivenPart.of(film, Listing.file("film", 5, 0, 0), 1))
+                .hasMessage(film + " has 4 bytes, not 5");
+    }
+
+    @Test
+    void what_changes_meanwhile_is_given_to_nobody() throws IOException {
+        AtomicLong nowNs = new AtomicLong();
+        Unchanged unchanged = new Unchanged(List.of(film), nowNs::get);
+        unchanged.check(film);
+        Files.write(film, new byte[] {1, 2, 3, 5});
+        Files.setLastModifiedTime(film, FileTime.fromMillis(2_000));
+        nowNs.set(1_000_000_000);
+        assertThatThrownBy(() -> unchanged.check(film)).hasMessage(film + " has changed meanwhile");
+        Files.delete(film);
+        assertThatThrownBy(() -> unchanged.check(film)).hasMessageStartingWith("cannot read " + film);
+    }
+}

@@ -1,0 +1,229 @@
+package dev.starling.net.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.starling.document.Document;
+import dev.starling.document.SyncMessages;
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.net.RealWorld;
+import dev.starling.net.tcp.Backlog;
+import dev.starling.peer.Peer;
+import dev.starling.peer.World;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The door for browsers, as the JDK's own client and bare sockets see it. */
+@Timeout(60)
+class WebDoorTest {
+    private final World world = RealWorld.open();
+    private final List<String> refused = new CopyOnWriteArrayList<>();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private Peer peer;
+    private WebDoor door;
+
+    @BeforeEach
+    void open() throws IOException {
+        peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
+        WebDoor.Settings settings = new WebDoor.Settings("127.0.0.1", 0, Set.of("https://example.org"), refused::add);
+        door = WebDoor.open(
+                BrowserRooms.on(peer),
+                settings,
+                request -> new WebAnswer.Content(
+                        request.path().equals("/") ? 200 : 404,
+                        "text/plain",
+                        request.path().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @AfterEach
+    void close() {
+        http.shutdownNow();
+        door.close();
+        world.close();
+    }
+
+    /** What the client was told. */
+    private static final class Client implements WebSocket.Listener {
+        final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
+        final LinkedBlockingQueue<String> texts = new LinkedBlockingQueue<>();
+        final LinkedBlockingQueue<Integer> closed = new LinkedBlockingQueue<>();
+
+        @Override
+        public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
+            byte[] copy = new byte[data.remaining()];
+            data.get(copy);
+            messages.add(copy);
+            socket.request(1);
+            return null;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
+            texts.add(data.toString());
+            socket.request(1);
+            return null;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
+            closed.add(code);
+            return null;
+        }
+    }
+
+    private WebSocket connect(String path, Client client, String... headers) {
+        WebSocket.Builder builder = http.newWebSocketBuilder();
+        for (int i = 0; i < headers.length; i += 2) {
+            builder.header(headers[i], headers[i + 1]);
+        }
+        return builder.buildAsync(URI.create("ws://127.0.0.1:" + door.port() + path), client)
+                .join();
+    }
+
+    @Test
+    void a_client_edits_the_document_of_the_rooms_name() throws InterruptedException {
+        Client client = new Client();
+        WebSocket socket = connect("/the%20plan?password=secret", client);
+        assertThat(client.messages.poll(5, TimeUnit.SECONDS)).isEqualTo(new byte[] {0, 0, 1, 0});
+        Document theirs = new Document(10);
+        theirs.text("t").insert(0, "hello");
+        byte[] update = SyncMessages.update(theirs.state());
+        ByteBuffer message =
+                ByteBuffer.allocate(1 + update.length).put((byte) 0).put(update);
+        // In two frames, as browsers send long ones.
+        socket.sendBinary(message.slice(0, 5), false).join();
+        socket.sendBinary(message.slice(5, message.capacity() - 5), true).join();
+        try (OpenDocument document = Documents.on(peer).open("the plan", "secret")) {
+            for (int i = 0; i < 500 && document.with(open -> open.text("t").length()) == 0; i++) {
+                Thread.sleep(10);
+            }
+            String text = document.with(open -> open.text("t").toString());
+            assertThat(text).isEqualTo("hello");
+            document.edit(open -> open.text("t").insert(5, "!"));
+            assertThat(client.messages.poll(5, TimeUnit.SECONDS)).startsWith(0, 2);
+        }
+    }
+
+    @Test
+    void signalling_is_at_the_address_without_a_room() throws InterruptedException {
+        Client client = new Client();
+        WebSocket socket = connect("/", client);
+        socket.sendText("{\"type\":\"ping\"}", true).join();
+        assertThat(client.texts.poll(5, TimeUnit.SECONDS)).isEqualTo("{\"type\":\"pong\"}");
+        socket.sendBinary(ByteBuffer.allocate(3), true).join();
+        assertThat(client.closed.poll(5, TimeUnit.SECONDS)).isEqualTo(1003);
+        assertThat(refused).hasSize(1);
+    }
+
+    @Test
+    void pages_of_strangers_are_refused_and_that_is_said() {
+        assertThatExceptionOfType(CompletionException.class)
+                .isThrownBy(() -> connect("/plan", new Client(), "Origin", "https://elsewhere.example"))
+                .withCauseInstanceOf(WebSocketHandshakeException.class);
+        assertThat(refused)
+                .containsExactly("a page of https://elsewhere.example wants to come in, which was not allowed");
+        connect("/plan", new Client(), "Origin", "https://example.org").abort();
+        connect("/plan", new Client(), "Origin", "http://127.0.0.1:" + door.port())
+                .abort();
+        assertThat(refused).hasSize(1);
+    }
+
+    @Test
+    void requests_are_answered_one_by_one_and_strange_ones_refused() throws IOException {
+        String host = "Host: 127.0.0.1:" + door.port() + "\r\n";
+        assertThat(ask("GET / HTTP/1.1\r\n" + host + "\r\n"))
+                .startsWith("HTTP/1.1 200 ")
+                .endsWith("\r\n\r\n/");
+        assertThat(ask("HEAD / HTTP/1.1\r\n" + host + "\r\n"))
+                .startsWith("HTTP/1.1 200 ")
+                .endsWith("\r\n\r\n");
+        assertThat(ask("POST / HTTP/1.1\r\n" + host + "\r\n")).startsWith("HTTP/1.1 405 ");
+        assertThat(ask("GET / HTTP/1.1\r\nHost: elsewhere.example\r\n\r\n")).startsWith("HTTP/1.1 403 ");
+        assertThat(ask("GET / HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 403 ");
+        assertThat(ask("GET / HTTP/1.1\r\n" + host + "Content-Length: 5\r\n\r\nhello"))
+                .startsWith("HTTP/1.1 400 ");
+        assertThat(ask("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET /" + "x".repeat(5000) + " HTTP/1.1\r\n" + host + "\r\n"))
+                .startsWith("HTTP/1.1 414 ");
+        assertThat(door.refusals()).isEqualTo(5);
+    }
+
+    /** One who is let in, and reads nothing. */
+    private Socket sleeper(String path) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4 << 10);
+        socket.connect(new InetSocketAddress("127.0.0.1", door.port()));
+        String request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+        return socket;
+    }
+
+    @Test
+    void of_slow_browsers_that_hold_too_much_together_the_slowest_goes_first_and_who_reads_stays() throws Exception {
+        door.close();
+        Backlog backlog = new Backlog(64 << 20, 20 << 20);
+        BrowserRooms rooms = BrowserRooms.on(peer);
+        WebDoor.Settings settings = new WebDoor.Settings("127.0.0.1", 0, Set.of(), refused::add);
+        door = WebDoor.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);
+        Client reader = new Client();
+        connect("/busy", reader);
+        try (OpenDocument busy = Documents.on(peer).open("busy", "busy");
+                OpenDocument calm = Documents.on(peer).open("calm", "calm");
+                Socket slowest = sleeper("/busy");
+                Socket slow = sleeper("/calm")) {
+            await(() -> rooms.browsers() == 3);
+            int written = 0;
+            for (; refused.isEmpty() && written < 100; written++) {
+                busy.edit(open -> open.text("t").insert(0, "x".repeat(1 << 20)));
+                calm.edit(open -> open.text("t").insert(0, "x".repeat(100 << 10)));
+                await(() -> reader.messages.stream().anyMatch(message -> message.length > 1 << 10));
+                reader.messages.clear();
+                assertThat(backlog.bytes()).isLessThan(24 << 20);
+            }
+            await(() -> !refused.isEmpty());
+            assertThat(refused).containsExactly("a browser in the room \"busy\" takes less than it is sent");
+            await(() -> rooms.browsers() == 2);
+            assertThat(written).isBetween(20, 99);
+            assertThat(slowest.isConnected() && slow.isConnected()).isTrue();
+            assertThat(reader.closed).isEmpty();
+        }
+        await(() -> backlog.bytes() == 0);
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        for (int i = 0; i < 1000 && !condition.getAsBoolean(); i++) {
+            Thread.sleep(10);
+        }
+        assertThat(condition.getAsBoolean()).isTrue();
+    }
+
+    private String ask(String request) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", door.port())) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.starling.dht;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.identity.Hashes;
+import dev.starling.kad.Left;
+import dev.starling.kad.wire.KadCodec;
+import dev.starling.kad.wire.KadMessage;
+import dev.starling.peer.Shelf;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What others have left with this member, as records on its shelf: {@code {1 the message, 2 who has sent it, 3 when, 4 from where}}. One that is
+ * too long for a record lies there in pieces: {@code {5 which, 6 number, 7 of how many, 8 bytes}}.
+ */
+final class LeftHere {
+    private static final int PEER_ID_BYTES_MAX = 64;
+    private static final int IP_BYTES_MAX = 16;
+    private static final int NAME_BYTES = 8;
+    /** With room for what says which piece it is. */
+    private static final int PIECE_BYTES = Shelf.RECORD_BYTES_MAX - 64;
+
+    private static final int PIECES_MAX = 8;
+
+    private record Piece(Bytes of, long number, long count, Bytes bytes) {}
+
+    private LeftHere() {}
+
+    /** Empty for what nobody could have sent. */
+    static List<Bytes> write(Left left) {
+        ProtoWriter out = new ProtoWriter()
+                .bytes(1, KadCodec.encode(left.what()))
+                .bytes(2, left.from().bytes())
+                .number(3, left.epochMs());
+        left.seenAt().ifPresent(ip -> out.bytes(4, ip.toArray()));
+        Bytes whole = out.toBytes();
+        if (whole.length() <= Shelf.RECORD_BYTES_MAX) {
+            return List.of(whole);
+        }
+        int count = Math.ceilDiv(whole.length(), PIECE_BYTES);
+        if (count > PIECES_MAX) {
+            return List.of();
+        }
+        byte[] name = Hashes.sha256(whole.shared());
+        List<Bytes> pieces = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int begin = i * PIECE_BYTES;
+            pieces.add(new ProtoWriter()
+                    .bytes(5, Bytes.of(name, 0, NAME_BYTES))
+                    .number(6, i)
+                    .number(7, count)
+                    .bytes(8, whole.slice(begin, Math.min(begin + PIECE_BYTES, whole.length())))
+                    .toBytes());
+        }
+        return pieces;
+    }
+
+    /** Without what a disk has spoiled, and what was pushed out in part. */
+    static List<Left> read(List<Bytes> records) {
+        List<Left> all = new ArrayList<>();
+        Map<Bytes, List<Piece>> begun = new HashMap<>();
+        for (Bytes record : records) {
+            try {
+                Optional<Piece> read = piece(record);
+                if (read.isEmpty()) {
+                    all.add(left(record));
+                    continue;
+                }
+                Piece piece = read.get();
+                List<Piece> before = begun.computeIfAbsent(piece.of, name -> new ArrayList<>());
+                if (piece.number == before.size()) {
+                    before.add(piece);
+                }
+                if (before.size() == piece.count) {
+                    begun.remove(piece.of);
+                    all.add(left(Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
+                }
+            } catch (IllegalArgumentException spoiled) {
+                // The others are none the worse for it.
+            }
+        }
+        return all;
+    }
+
+    private static Optional<Piece> piece(Bytes record) {
+        Bytes of = Bytes.EMPTY;
+        long number = 0;
+        long count = 0;
+        Bytes bytes = Bytes.EMPTY;
+        ProtoReader in = ProtoReader.of(record);
+        while (in.next()) {
+            switch (in.field()) {
+                case 5 -> of = in.bytes(NAME_BYTES);
+                case 6 -> number = in.number();
+                case 7 -> count = in.number();
+                case 8 -> bytes = in.bytes(PIECE_BYTES);
+                default -> in.skip();
+            }
+        }
+        return of.isEmpty() ? Optional.empty() : Optional.of(new Piece(of, number, count, bytes));
+    }
+
+    private static Left left(Bytes whole) {
+        Bytes message = Bytes.EMPTY;
+        Bytes from = Bytes.EMPTY;
+        Optional<IpAddress> seenAt = Optional.empty();
+        long epochMs = 0;
+        ProtoReader in = ProtoReader.of(whole);
+        while (in.next()) {
+            switch (in.field()) {
+                case 1 -> message = in.bytes(KadCodec.SENT_BYTES_MAX);
+                case 2 -> from = in.bytes(PEER_ID_BYTES_MAX);
+                case 3 -> epochMs = in.number();
+                case 4 ->
+                    seenAt = Optional.of(IpAddress.of(in.bytes(IP_BYTES_MAX).shared()));
+                default -> in.skip();
+            }
+        }
+        KadMessage what = KadCodec.decode(message);
+        return new Left(what, PeerId.of(from), seenAt, epochMs);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.starling.dht;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.Multihash;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Hashes;
+import dev.starling.kad.KadNews;
+import dev.starling.kad.KadWish;
+import dev.starling.kad.wire.KadPeer;
+import dev.starling.topics.Discovery;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Finds those who want the same in a Kademlia network: each provides the SHA-256 of the name that they have in common, as in go-libp2p. On
+ * the home loop.
+ */
+final class ProvidersOfName implements Discovery {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long FIRST_PAUSE_NS = 5 * SECOND;
+    /** A lookup asks dozens of members; whoever comes later finds us. */
+    private static final long LONGEST_PAUSE_NS = 600 * SECOND;
+
+    private static final int ENOUGH = 10;
+
+    private static final class Common {
+        final Bytes key;
+        /** Where others were told to find us, and until when they are. */
+        List<Multiaddr> told = List.of();
+
+        long toldUntilNs;
+        boolean telling;
+        long lookNs = Long.MIN_VALUE;
+        long pauseNs = FIRST_PAUSE_NS;
+
+        Common(String name) {
+            key = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())))
+                    .bytes();
+        }
+    }
+
+    private final Membership membership;
+    private final Map<String, Common> names = new HashMap<>();
+
+    ProvidersOfName(Membership membership) {
+        this.membership = membership;
+    }
+
+    @Override
+    public void look(String name, Consumer<? super PeerId> found) {
+        Common common = names.computeIfAbsent(name, Common::new);
+        long nowNs = membership.host().home().nowNs();
+        tell(common, nowNs);
+        if (nowNs >= common.lookNs) {
+            common.lookNs = nowNs + common.pauseNs;
+            common.pauseNs = Math.min(2 * common.pauseNs, LONGEST_PAUSE_NS);
+            membership.begin(
+                    new KadWish.FindProviders(common.key, ENOUGH),
+                    news -> {
+                        if (news instanceof KadNews.Provider(KadPeer peer)) {
+                            membership.learned(peer);
+                            found.accept(peer.id());
+                        }
+                    },
+                    KadNews.Done::peers);
+        }
+    }
+
+    /** Again where we are reached elsewhere, and before the others stop telling addresses. */
+    private void tell(Common common, long nowNs) {
+        List<Multiaddr> addresses = membership.addresses();
+        if (common.telling || addresses.isEmpty() || (addresses.equals(common.told) && nowNs < common.toldUntilNs)) {
+            return;
+        }
+        common.telling = true;
+        membership.begin(
+                new KadWish.Provide(common.key),
+                news -> {
+                    if (news instanceof KadNews.Done) {
+                        common.told = addresses;
+                        common.toldUntilNs = nowNs + membership.addressesToldNs();
+                    }
+                    common.telling &= !(news instanceof KadNews.Done || news instanceof KadNews.Failed);
+                },
+                KadNews.Done::peers);
+    }
+
+    /** What others keep in mind ends by itself. */
+    @Override
+    public void leave(String name) {
+        Common common = names.remove(name);
+        if (common != null) {
+            membership.withdraw(new KadWish.Provide(common.key));
+        }
+    }
+}

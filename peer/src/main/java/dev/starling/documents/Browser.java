@@ -1,0 +1,15 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+
+/** The way to a browser, or to any client of {@code y-websocket}. Whoever has the connection implements it; nothing here may wait. */
+public interface Browser {
+    /** Sends a binary message. */
+    void send(Bytes message);
+
+    /** Sends a text. */
+    void send(String text);
+
+    /** Ends the connection with a code of WebSocket's. */
+    void dismiss(int code, String why);
+}

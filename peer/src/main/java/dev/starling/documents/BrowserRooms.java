@@ -1,0 +1,301 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.rooms.RoomInput;
+import dev.starling.rooms.RoomRefusal;
+import dev.starling.topics.Gossip;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The documents of a peer as rooms that browsers enter: programs with Yjs, by {@code y-websocket} or {@code y-webrtc}. Browsers at different
+ * peers are in the same room. Who has the connections, such as {@code dev.starling.net.web.WebDoor}, hands in what comes. Safe to use from any
+ * thread.
+ */
+public final class BrowserRooms implements AutoCloseable {
+    private static final int NAME_CHARS_MAX = 256;
+    private static final int FORBIDDEN = 4403;
+    private static final int TRY_LATER = 1013;
+    private static final long LOOK_NS = 10_000_000_000L;
+
+    private record Key(String room, String password) {}
+
+    /** A room, and since when nobody is in it. */
+    private static final class Held {
+        final OpenDocument document;
+        int browsers;
+        long idleFromNs;
+
+        Held(OpenDocument document) {
+            this.document = document;
+        }
+    }
+
+    private final ProtocolHost host;
+    private final BrowserRoomsOptions options;
+    private final BiFunction<String, String, Optional<OpenDocument>> opening;
+    private final Signals signals;
+    private final Inbox<Long> looks;
+    private final LinkLoop.Timer timer;
+
+    /** Guards what follows; keys are made one at a time, since each takes a moment of the processor's. */
+    private final Object lock = new Object();
+
+    private final Map<Key, Held> rooms = new LinkedHashMap<>();
+    private List<String> doors = List.of();
+    private long nowNs;
+    private volatile boolean closed;
+
+    private BrowserRooms(Peer peer, BrowserRoomsOptions options) {
+        host = ProtocolHost.of(peer);
+        this.options = options;
+        Documents documents = Documents.on(peer);
+        BiFunction<String, String, Optional<OpenDocument>> given = options.opening();
+        opening = given != null
+                ? given
+                : (room, password) -> Optional.of(documents.open(room, password.isEmpty() ? room : password));
+        signals = new Signals(host, peer.peerId(), Gossip.on(peer), options.roomsMax());
+        looks = host.inbox("rooms", this::look, now -> 0, ended -> {});
+        timer = host.home().timer(this::next);
+        host.home().execute(this::next);
+    }
+
+    /** With the defaults: whoever can reach the door opens any room. */
+    public static BrowserRooms on(Peer peer) {
+        return on(peer, options -> {});
+    }
+
+    public static BrowserRooms on(Peer peer, Consumer<? super BrowserRoomsOptions> options) {
+        BrowserRoomsOptions set = new BrowserRoomsOptions();
+        options.accept(set);
+        return new BrowserRooms(peer, set);
+    }
+
+    /**
+     * A client of {@code y-websocket} has connected. Where it is not let in it is dismissed.
+     *
+     * @param password as it has given it, or empty
+     */
+    public Visit enter(String room, String password, Browser browser) {
+        Held held = null;
+        if (!room.isEmpty() && room.length() <= NAME_CHARS_MAX && password.length() <= NAME_CHARS_MAX) {
+            synchronized (lock) {
+                held = closed ? null : hold(new Key(room, password), browser);
+            }
+        } else {
+            refuse(
+                    browser,
+                    FORBIDDEN,
+                    "a room's name has 1 to " + NAME_CHARS_MAX + " characters",
+                    RoomRefusal.MALFORMED);
+        }
+        return held == null ? Nobody.HERE : new Guest(held, held.document.presence(options.limits()), browser);
+    }
+
+    /** A client of {@code y-webrtc} has connected, to find others. */
+    public Visit signal(Browser browser) {
+        return signals.enter(browser);
+    }
+
+    /** Where browsers reach this peer, as {@code http://HOST:PORT}; those in a room are told, so that they find the next when one is gone. */
+    public void doors(List<String> own) {
+        List<OpenDocument> open;
+        synchronized (lock) {
+            doors = List.copyOf(own);
+            open = rooms.values().stream().map(held -> held.document).toList();
+        }
+        open.forEach(document -> document.presence(options.limits()).give(new RoomInput.Doors(own)));
+    }
+
+    /** Whether this is where browsers reach another peer of an open room, or have reached it: its pages may come to us. */
+    public boolean isDoor(String origin) {
+        List<OpenDocument> open;
+        synchronized (lock) {
+            open = rooms.values().stream().map(held -> held.document).toList();
+        }
+        return open.stream()
+                .anyMatch(document -> document.presence(options.limits()).wasDoor(origin));
+    }
+
+    /** Opens a room before the first browser comes, and keeps it open. */
+    public Optional<OpenDocument> keep(String room, String password) {
+        synchronized (lock) {
+            Held held = closed ? null : hold(new Key(room, password), null);
+            return Optional.ofNullable(held).map(kept -> kept.document);
+        }
+    }
+
+    /** Browsers that are in a room here. */
+    public int browsers() {
+        synchronized (lock) {
+            return rooms.values().stream().mapToInt(held -> held.browsers).sum();
+        }
+    }
+
+    private void refuse(@Nullable Browser browser, int code, String why, RoomRefusal counted) {
+        host.count("rooms-" + counted.code());
+        if (browser != null) {
+            browser.dismiss(code, why);
+        }
+    }
+
+    /** Under the lock: the room, with one more in it. */
+    private @Nullable Held hold(Key key, @Nullable Browser browser) {
+        Held present = rooms.get(key);
+        if (present == null) {
+            if (rooms.size() >= options.roomsMax() && !makeWay()) {
+                refuse(browser, TRY_LATER, "this peer has as many rooms open as it may", RoomRefusal.TOO_MANY);
+                return null;
+            }
+            OpenDocument document;
+            try {
+                document = opening.apply(key.room, key.password).orElse(null);
+            } catch (PeerException over) {
+                refuse(browser, TRY_LATER, "this peer opens no room now: " + over.getMessage(), RoomRefusal.FORBIDDEN);
+                return null;
+            }
+            if (document == null) {
+                refuse(browser, FORBIDDEN, "another room or another password is needed", RoomRefusal.FORBIDDEN);
+                return null;
+            }
+            present = new Held(document);
+            rooms.put(key, present);
+            document.presence(options.limits()).give(new RoomInput.Doors(doors));
+        }
+        present.browsers++;
+        return present;
+    }
+
+    private boolean makeWay() {
+        Optional<Key> longest = rooms.entrySet().stream()
+                .filter(room -> room.getValue().browsers == 0)
+                .min(Comparator.comparingLong(room -> room.getValue().idleFromNs))
+                .map(Map.Entry::getKey);
+        longest.ifPresent(key -> leave(rooms.remove(key)));
+        return longest.isPresent();
+    }
+
+    private void leave(@Nullable Held room) {
+        if (room != null) {
+            host.count("rooms-left");
+            room.document.close();
+        }
+    }
+
+    /** On the home loop, which waits for nobody: a room that is being opened may need it. */
+    private void next() {
+        long now = host.home().nowNs();
+        looks.put(now);
+        timer.at(closed ? Env.NEVER : now + LOOK_NS);
+    }
+
+    private void look(long now) {
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            nowNs = now;
+            long latest = now - options.idle().toNanos();
+            List<Key> idle = new ArrayList<>();
+            rooms.forEach((key, held) -> {
+                if (held.browsers == 0 && held.idleFromNs < latest) {
+                    idle.add(key);
+                }
+            });
+            idle.forEach(key -> leave(rooms.remove(key)));
+        }
+    }
+
+    /** Sends everybody away; the documents stay with others. */
+    @Override
+    public void close() {
+        List<Held> left;
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            left = List.copyOf(rooms.values());
+            rooms.clear();
+        }
+        left.forEach(this::leave);
+        signals.close();
+        looks.close();
+        host.home().execute(() -> timer.at(Env.NEVER));
+    }
+
+    /** A browser in a room. */
+    private final class Guest implements Visit {
+        private final Held room;
+        private final Presence presence;
+        private final Browser browser;
+        private final long visitor;
+        private boolean gone;
+
+        Guest(Held room, Presence presence, Browser browser) {
+            this.room = room;
+            this.presence = presence;
+            this.browser = browser;
+            visitor = presence.enter(browser);
+        }
+
+        @Override
+        public void said(Bytes message) {
+            presence.give(new RoomInput.Said(visitor, message));
+        }
+
+        /** The protocol has binary messages alone. */
+        @Override
+        public void said(String text) {
+            refuse(browser, 1003, "texts are for signalling, whose address has no room", RoomRefusal.MALFORMED);
+        }
+
+        @Override
+        public void tooSlow() {
+            host.count("rooms-" + RoomRefusal.TOO_SLOW.code());
+        }
+
+        @Override
+        public void left() {
+            synchronized (lock) {
+                if (gone) {
+                    return;
+                }
+                gone = true;
+                room.browsers--;
+                room.idleFromNs = nowNs;
+            }
+            presence.left(visitor);
+        }
+    }
+
+    /** One who was not let in. */
+    private enum Nobody implements Visit {
+        HERE;
+
+        @Override
+        public void said(Bytes message) {}
+
+        @Override
+        public void said(String text) {}
+
+        @Override
+        public void tooSlow() {}
+
+        @Override
+        public void left() {}
+    }
+}

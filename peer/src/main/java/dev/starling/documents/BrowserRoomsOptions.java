@@ -1,0 +1,70 @@
+package dev.starling.documents;
+
+import dev.starling.rooms.RoomConfig;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Which rooms browsers find, who comes in, and how much of everything there may be. */
+public final class BrowserRoomsOptions {
+    private static final int ROOMS_MAX = 200;
+    private static final Duration IDLE = Duration.ofHours(24);
+
+    private @Nullable BiFunction<String, String, Optional<OpenDocument>> opening;
+    private RoomConfig limits = RoomConfig.DEFAULT;
+    private int roomsMax = ROOMS_MAX;
+    private Duration idle = IDLE;
+
+    BrowserRoomsOptions() {}
+
+    /**
+     * Which document a room is, by its name and the password that the browser has given, which may be empty; nothing for those who are not
+     * to come in. It is closed when the room is. Unless set, a room is the document of its name whose secret is the password, or again the
+     * name where there is none: with another password one is in another room.
+     */
+    public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
+        opening = value;
+        return this;
+    }
+
+    /** The limits of each room. */
+    public BrowserRoomsOptions limits(RoomConfig value) {
+        limits = value;
+        return this;
+    }
+
+    /** How many rooms are open at once, 200 unless set; one that nobody is in makes way for a new one. */
+    public BrowserRoomsOptions roomsMax(int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException("there is one room at least, not " + value);
+        }
+        roomsMax = value;
+        return this;
+    }
+
+    /**
+     * How long a room stays open that no browser is in, a day unless set. What nobody else has is gone then, unless the peer has a store.
+     */
+    public BrowserRoomsOptions idle(Duration value) {
+        idle = value;
+        return this;
+    }
+
+    @Nullable
+    BiFunction<String, String, Optional<OpenDocument>> opening() {
+        return opening;
+    }
+
+    RoomConfig limits() {
+        return limits;
+    }
+
+    int roomsMax() {
+        return roomsMax;
+    }
+
+    Duration idle() {
+        return idle;
+    }
+}

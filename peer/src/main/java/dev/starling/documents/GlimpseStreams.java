@@ -1,0 +1,154 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.rooms.RoomInput;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Glimpses between neighbours in a room, on a stream for each way. The topic would have each of them signed, checked by everybody and passed on
+ * to all who have it already. Whoever wants them opens the stream, and answers each message by a byte.
+ */
+final class GlimpseStreams {
+    static final String PROTOCOL = "/starling/glimpses/1.0.0";
+
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    /** Before somebody is asked again who has not answered, or has ended. */
+    private static final long AGAIN_NS = 5_000_000_000L;
+
+    private static final byte[] TOOK = {1};
+
+    private final Peer peer;
+    private final ProtocolHost host;
+    private final Room room;
+    private final RandomGenerator random;
+    private final Consumer<RoomInput> machine;
+    private final Map<PeerId, Inbox<Bytes>> takers = new ConcurrentHashMap<>();
+    /** Whom we listen to. */
+    private final Set<PeerId> hearing = ConcurrentHashMap.newKeySet();
+    /** On the home loop. */
+    private final Map<PeerId, Long> askedNs = new HashMap<>();
+
+    private final Set<Stream> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean over;
+
+    GlimpseStreams(Peer peer, ProtocolHost host, Room room, RandomGenerator random, Consumer<RoomInput> machine) {
+        this.peer = peer;
+        this.host = host;
+        this.room = room;
+        this.random = random;
+        this.machine = machine;
+    }
+
+    // ---- ours, for others
+
+    /** Somebody wants them; until he goes. */
+    void answer(Stream stream) {
+        PeerId to = stream.connection().remote();
+        Inbox<Bytes> taker =
+                host.inbox("glimpses for " + to, glimpses -> write(stream, glimpses), Bytes::length, ended -> {});
+        Inbox<Bytes> before = takers.put(to, taker);
+        if (before != null) {
+            before.close();
+        }
+        machine.accept(new RoomInput.Near(to, true));
+        try {
+            open.add(stream);
+            while (!over && stream.read(new byte[1], 0, 1) > 0) {
+                machine.accept(new RoomInput.Took(to));
+            }
+        } catch (PeerException gone) {
+            // Then he takes nothing more.
+        } finally {
+            taker.close();
+            open.remove(stream);
+            stream.reset();
+            if (takers.remove(to, taker)) {
+                machine.accept(new RoomInput.Near(to, false));
+            }
+        }
+    }
+
+    /** From any thread; never waits. */
+    void tell(PeerId to, Bytes glimpses) {
+        Inbox<Bytes> taker = takers.get(to);
+        if (taker != null) {
+            taker.put(glimpses);
+        }
+    }
+
+    private void write(Stream stream, Bytes glimpses) {
+        byte[] sealed = room.sealed(glimpses.shared(), random);
+        try {
+            stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
+                    .putInt(sealed.length)
+                    .put(sealed)
+                    .array());
+        } catch (PeerException gone) {
+            // Whoever reads what he has taken learns it, too.
+        }
+    }
+
+    // ---- others', for us
+
+    /** On the home loop, every second. */
+    void look(List<PeerId> neighbours, long nowNs) {
+        askedNs.keySet().retainAll(neighbours);
+        for (PeerId neighbour : neighbours) {
+            long asked = askedNs.getOrDefault(neighbour, nowNs - AGAIN_NS);
+            if (nowNs - asked >= AGAIN_NS && hearing.add(neighbour)) {
+                askedNs.put(neighbour, nowNs);
+                host.apart("glimpses of " + neighbour, () -> hear(neighbour));
+            }
+        }
+    }
+
+    private void hear(PeerId from) {
+        try (Stream stream = peer.open(from, PROTOCOL)) {
+            open.add(stream);
+            try {
+                stream.write(room.id().toArray());
+                while (!over) {
+                    machine.accept(new RoomInput.Glimpsed(from, read(stream)));
+                    stream.write(TOOK);
+                }
+            } finally {
+                open.remove(stream);
+            }
+        } catch (PeerException | MalformedUpdate gone) {
+            // He does not have the room open, does not know this protocol, or has left: the topic has his glimpses,
+            // too.
+        } finally {
+            hearing.remove(from);
+            machine.accept(new RoomInput.Glimpsed(from, Bytes.EMPTY));
+        }
+    }
+
+    private Bytes read(Stream stream) {
+        int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
+        if (length < 0 || length > MESSAGE_BYTES_MAX) {
+            throw new MalformedUpdate("glimpses of " + length + " bytes");
+        }
+        return Bytes.wrap(room.opened(stream.readExactly(length))
+                .orElseThrow(() -> new MalformedUpdate("sealed with another secret")));
+    }
+
+    void close() {
+        over = true;
+        open.forEach(Stream::reset);
+        takers.values().forEach(Inbox::close);
+    }
+}

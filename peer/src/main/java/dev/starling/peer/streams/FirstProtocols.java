@@ -1,0 +1,16 @@
+package dev.starling.peer.streams;
+
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.streams.known.OpenedRecords;
+import java.util.List;
+
+/** What every host speaks, whatever else joins it. */
+final class FirstProtocols {
+    private FirstProtocols() {}
+
+    static List<HostProtocol> of(SelfDescription self, OpenedRecords records, LinkLoop home, WorldDriver driver) {
+        return List.of(new Identifying(self, records), new Pinger(home, driver::waitPoint));
+    }
+}

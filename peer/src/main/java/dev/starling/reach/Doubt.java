@@ -1,0 +1,263 @@
+package dev.starling.reach;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.path.PathTalk;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamUse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Whether one connection still leads anywhere.
+ *
+ * <pre>
+ *   ASKED --answer, or any other sign of life--> over
+ *     | none for as long as one takes: the connection counts as silent, another is looked for
+ *   SILENT --answer--> over
+ *     | another connection with the peer, on which it answers that all its loops have gone round
+ *   PROVEN: ours has gone round, too, and still nothing: new streams go elsewhere, open ones are told
+ * </pre>
+ *
+ * Without another connection nothing ends: that is left to the time-outs of the transport. On the home loop, except where it says otherwise.
+ */
+final class Doubt {
+    private static final long MS = 1_000_000L;
+    /** A lost packet is sent again after 200 ms, and after 400 ms more: so long silence is no proof. */
+    private static final long PROOF_NS = 850 * MS;
+    /** Nor is it while what was written may still be on its way, at 64 kB a second. */
+    private static final long BYTE_NS = 1_000_000_000L / 64_000;
+
+    private static final int ASKED_BESIDE_MAX = 4;
+    private static final long FIRST_PAUSE_NS = 500 * MS;
+    private static final long LONGEST_PAUSE_NS = 30_000 * MS;
+    private static final Duration FOUND_WITHIN = Duration.ofSeconds(3);
+
+    private final LostWays ways;
+    private final ProtocolHost host;
+    private final HostConnection connection;
+    private final LinkLoop home;
+    private final LinkLoop.Timer next;
+    private long askedNs;
+    private long searchNs;
+    private long pauseNs = FIRST_PAUSE_NS;
+    private boolean silent;
+    private boolean over;
+    /** Those that were opened for this. */
+    private final List<HostConnection> spare = new ArrayList<>(1);
+
+    private int asksBeside;
+    private boolean found;
+    /** From when on silence is a proof; never, until the question has left. */
+    private long proofNs = Env.NEVER;
+    /** How often the connection had given a sign of life when it was asked; on its loop. */
+    private long signs;
+
+    Doubt(LostWays ways, ProtocolHost host, HostConnection connection) {
+        this.ways = ways;
+        this.host = host;
+        this.connection = connection;
+        home = host.home();
+        next = home.timer(this::look);
+    }
+
+    /** What is asked, and answered with the same. */
+    enum Word {
+        /** Does this connection lead to you? Answered at once. */
+        THERE,
+        /** Are you just busy? Answered once all loops that hold connections have gone round, and have said there what they had to say. */
+        AWAKE;
+
+        ByteBuffer framed() {
+            return PathTalk.framed(Bytes.of((byte) (ordinal() + 1)));
+        }
+
+        static boolean isAwake(ByteBuffer message) {
+            return message.hasRemaining() && message.get(message.position()) == AWAKE.ordinal() + 1;
+        }
+    }
+
+    long number() {
+        return connection.number();
+    }
+
+    PeerId remote() {
+        return connection.remote();
+    }
+
+    void begin() {
+        askedNs = home.nowNs();
+        next.at(askedNs + connection.traffic().patienceNs());
+        connection.loop().execute(() -> {
+            signs = connection.traffic().signs();
+            // From when it is really said: this loop may be late, too.
+            long provenNs = connection.loop().nowNs()
+                    + PROOF_NS
+                    + BYTE_NS * connection.traffic().unansweredBytes();
+            home.execute(() -> proofNs = provenNs);
+            ask(connection, new Question(Word.THERE, this::answered, this::end));
+        });
+    }
+
+    private static void ask(HostConnection on, Question question) {
+        on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathTalk(), question));
+    }
+
+    /** One question. On the loop of its connection; tells on the home loop. */
+    private final class Question implements StreamUse.Result<Boolean> {
+        private final Word word;
+        private final Runnable answered;
+        private final Runnable ended;
+
+        Question(Word word, Runnable answered, Runnable ended) {
+            this.word = word;
+            this.answered = answered;
+            this.ended = ended;
+        }
+
+        @Override
+        public void opened(OpenedStream open) {
+            open.write(word.framed());
+            open.finish();
+        }
+
+        @Override
+        public void received(ByteBuffer answer) {
+            home.execute(answered);
+        }
+
+        @Override
+        public void ended(String code, String reason) {
+            home.execute(ended);
+        }
+    }
+
+    private void answered() {
+        connection.traffic().answeredAfter(home.nowNs() - askedNs);
+        end();
+    }
+
+    /** It is answered, or nobody has to know any more. */
+    void end() {
+        if (!over) {
+            over = true;
+            next.at(Env.NEVER);
+            connection.traffic().silent(false);
+            ways.over(connection);
+            if (!found) {
+                spare.forEach(HostConnection::close);
+            }
+        }
+    }
+
+    void lookSoon() {
+        if (silent && !over) {
+            searchNs = home.nowNs();
+            next.at(searchNs);
+        }
+    }
+
+    private void look() {
+        if (over) {
+            return;
+        }
+        long nowNs = home.nowNs();
+        if (!silent) {
+            silent = true;
+            searchNs = nowNs;
+            connection.traffic().silent(true);
+            host.count("way-silent");
+            ways.silent(this);
+        }
+        if (found) {
+            return;
+        }
+        if (nowNs >= searchNs) {
+            search();
+            searchNs = nowNs + pauseNs;
+            pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+        }
+        next.at(searchNs);
+    }
+
+    /** Another connection, beside this one. */
+    private void search() {
+        List<Multiaddr> to = ways.waysTo(connection);
+        // Whoever is not to be found comes himself.
+        if (to.isEmpty() || !ways.beginsSearch(remote())) {
+            return;
+        }
+        host.connectDirectly(
+                remote(),
+                to,
+                /* meeting= */ false,
+                FOUND_WITHIN,
+                new ProtocolHost.Answer() {
+                    @Override
+                    public void connected(HostConnection another) {
+                        ways.endsSearch(remote());
+                        host.count("way-found-again");
+                        if (over && !found) {
+                            another.close();
+                        } else {
+                            spare.add(another);
+                        }
+                    }
+
+                    @Override
+                    public void failed(PeerException why) {
+                        ways.endsSearch(remote());
+                        host.count("way-not-found-again");
+                    }
+                });
+    }
+
+    /** There is another connection with the same peer: does it answer there? */
+    void beside(HostConnection other) {
+        if (over || asksBeside >= ASKED_BESIDE_MAX) {
+            return;
+        }
+        asksBeside++;
+        other.loop().execute(() -> ask(other, new Question(Word.AWAKE, () -> answeredOn(other), () -> asksBeside--)));
+    }
+
+    private void answeredOn(HostConnection other) {
+        if (over || !silent) {
+            return;
+        }
+        if (!found) {
+            // What is open may still come back to life; nobody begins anything on it.
+            found = true;
+            connection.close();
+            ways.found(other);
+        }
+        if (proofNs > home.nowNs()) {
+            home.timer(() -> beside(other)).at(Math.min(proofNs, home.nowNs() + PROOF_NS));
+        } else if (connection.relayed()) {
+            // The relay may be the one who is busy. Where it is silent as well, it is in doubt itself.
+            ways.relayOf(connection)
+                    .ifPresent(relay ->
+                            relay.loop().execute(() -> ask(relay, new Question(Word.AWAKE, this::giveUp, () -> {}))));
+        } else {
+            giveUp();
+        }
+    }
+
+    /** The other side is awake, and has nothing for us on this connection; once our own loop has looked as well, that is a proof. */
+    private void giveUp() {
+        LostWays.afterRound(connection.loop(), () -> {
+            if (connection.traffic().signs() == signs) {
+                host.count("way-lost");
+                connection.abort("way-lost", "its way was gone, and there is another connection with the same peer");
+            }
+        });
+    }
+}

@@ -1,0 +1,265 @@
+package dev.starling.reach;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.path.PathCommand;
+import dev.starling.path.PathConfig;
+import dev.starling.path.PathEvent;
+import dev.starling.path.PathMachine;
+import dev.starling.path.PathTalk;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamUse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One search for a way to one peer: the machine on sockets of its own, the stream over the relay, and QUIC, which takes over the port that the
+ * machine has found. The machine, the stream and the home loop each have a thread; what they share is said so.
+ */
+final class WaySearch implements StreamUse.Result<Boolean> {
+    private static final Multiaddr ANY_QUIC = Multiaddr.parse("/ip4/192.0.2.1/udp/4001/quic-v1");
+    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(10);
+
+    private final Ways ways;
+    private final HostConnection connection;
+    private final boolean chooses;
+    private final AtomicBoolean over = new AtomicBoolean();
+    /** Guarded by this, as are the commands that wait for it. */
+    private @Nullable DatagramRun<PathCommand> run;
+
+    private final List<PathCommand> early = new ArrayList<>();
+    private volatile @Nullable OpenedStream stream;
+    private final AtomicBoolean begun = new AtomicBoolean();
+    private final AtomicBoolean streamTaken = new AtomicBoolean();
+    /** Until there is a stream. On the connection's loop. */
+    private final List<Bytes> unsaid = new ArrayList<>();
+
+    WaySearch(Ways ways, HostConnection connection, boolean chooses) {
+        this.ways = ways;
+        this.connection = connection;
+        this.chooses = chooses;
+    }
+
+    HostConnection connection() {
+        return connection;
+    }
+
+    boolean chooses() {
+        return chooses;
+    }
+
+    private ProtocolHost host() {
+        return ways.host();
+    }
+
+    /** Whether a stream of this connection is for this search: only the first is. From any thread. */
+    boolean takesStream(HostConnection of) {
+        return of.number() == connection.number() && !over.get() && streamTaken.compareAndSet(false, true);
+    }
+
+    /** Looks what there is between us and others; all that follows needs the stream. From any thread. */
+    void begin() {
+        if (!begun.compareAndSet(false, true)) {
+            return;
+        }
+        ways.witness(connection, address -> host().home().execute(() -> vouched(address)));
+        host().apart("starling-way", this::run);
+    }
+
+    // ---- the stream, on the connection's loop
+
+    @Override
+    public void opened(OpenedStream open) {
+        stream = open;
+        unsaid.forEach(message -> open.write(PathTalk.framed(message)));
+        unsaid.clear();
+        begin();
+    }
+
+    private void vouched(IpAddress address) {
+        if (ways.bursts().permits(address, host().home().nowNs())) {
+            command(new PathCommand.Vouched(address));
+        } else {
+            host().count("way-left-alone");
+        }
+    }
+
+    @Override
+    public void received(ByteBuffer data) {
+        byte[] message = new byte[data.remaining()];
+        data.get(message);
+        command(new PathCommand.Heard(Bytes.wrap(message)));
+    }
+
+    @Override
+    public void ended(String code, String reason) {
+        stream = null;
+        if (isRunning()) {
+            command(new PathCommand.Alone());
+        } else {
+            end("way-not-spoken");
+        }
+    }
+
+    // ---- the machine
+
+    private void run() {
+        PathMachine machine = new PathMachine(chooses, ways.reflectors(), PathConfig.DEFAULT);
+        DatagramRun<PathCommand> opened;
+        try {
+            opened = host().datagrams()
+                    .open(new DatagramJob<>(
+                            "starling-way",
+                            machine,
+                            List.of(new Endpoint(IpAddress.ANY, 0)),
+                            PathMachine.DATAGRAM_BYTES_MAX,
+                            this::told,
+                            defect -> end("way-broken")));
+        } catch (PeerException noSocket) {
+            end("way-no-socket");
+            return;
+        }
+        synchronized (this) {
+            if (!over.get()) {
+                run = opened;
+                early.forEach(opened::command);
+            }
+        }
+        if (over.get()) {
+            opened.close();
+            return;
+        }
+        opened.begin();
+        // Meanwhile, since a first connection would wait for it longer than for the other side.
+        if (!host().prepares(ANY_QUIC)) {
+            end("way-no-quic");
+        }
+    }
+
+    private synchronized boolean isRunning() {
+        return run != null;
+    }
+
+    private synchronized void command(PathCommand command) {
+        DatagramRun<PathCommand> present = run;
+        if (present == null) {
+            early.add(command);
+        } else {
+            present.command(command);
+        }
+    }
+
+    /** On the machine's loop. */
+    private void told(PathEvent event) {
+        switch (event) {
+            case PathEvent.Say(Bytes message) -> say(message);
+            case PathEvent.Sprays(IpAddress to) ->
+                host().home()
+                        .execute(() -> ways.bursts().begins(to, host().home().nowNs()));
+            case PathEvent.Failed(String code) -> end("way-" + code);
+            case PathEvent.Found found -> {
+                host().home()
+                        .execute(() -> ways.bursts().answered(found.remote().ip()));
+                host().apart("starling-way", () -> take(found));
+            }
+        }
+    }
+
+    private void say(Bytes message) {
+        connection.loop().execute(() -> {
+            OpenedStream open = stream;
+            if (open != null) {
+                open.write(PathTalk.framed(message));
+            } else if (unsaid.isEmpty()) {
+                unsaid.add(message);
+            }
+        });
+    }
+
+    // ---- QUIC
+
+    private void take(PathEvent.Found found) {
+        closeSockets();
+        if (ways.isDirect(connection.remote())) {
+            end("way-not-needed");
+        } else if (chooses) {
+            listen(found);
+        } else {
+            Multiaddr to = Multiaddr.of(found.remote(), "udp").encapsulate(Multiaddr.parse("/quic-v1"));
+            host().connectFrom(found.port(), connection.remote(), to, CONNECTED_WITHIN, new ProtocolHost.Answer() {
+                @Override
+                public void connected(HostConnection direct) {
+                    ways.paths().met(direct, found.sprayed());
+                    end("way-taken");
+                }
+
+                @Override
+                public void failed(PeerException why) {
+                    end("way-not-taken");
+                }
+            });
+        }
+    }
+
+    /** Connections that come in there stay when nobody listens any more. */
+    private void listen(PathEvent.Found found) {
+        Listening listening;
+        try {
+            listening = host().listen(Multiaddr.parse("/ip4/0.0.0.0/udp/" + found.port() + "/quic-v1"));
+        } catch (PeerException taken) {
+            end("way-port-taken");
+            return;
+        }
+        LinkLoop home = host().home();
+        home.execute(() -> {
+            ways.paths().meets(connection.remote(), found.sprayed());
+            home.timer(() -> {
+                        host().apart("starling-way", listening::close);
+                        ways.paths().meetsNot(connection.remote());
+                        end(ways.isDirect(connection.remote()) ? "way-taken" : "way-not-taken");
+                    })
+                    .at(home.nowNs() + CONNECTED_WITHIN.toNanos());
+        });
+        say(found.goOn());
+    }
+
+    // ---- the end
+
+    private void closeSockets() {
+        DatagramRun<PathCommand> present;
+        synchronized (this) {
+            present = run;
+        }
+        if (present != null) {
+            present.close();
+        }
+    }
+
+    /** From any thread; the first one counts. */
+    void end(String code) {
+        if (over.compareAndSet(false, true)) {
+            host().count(code);
+            host().apart("starling-way", this::closeSockets);
+            connection.loop().execute(() -> {
+                OpenedStream open = stream;
+                if (open != null) {
+                    open.finish();
+                }
+            });
+            host().home().execute(() -> ways.over(this));
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package dev.starling.reach;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.path.PathTalk;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.protocol.StreamUse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds direct ways of UDP to peers that are connected over a relay, behind NATs that {@link HolePuncher} does not pass; beside it, since
+ * neither knows beforehand who is faster. Both sides have to speak it. On the home loop, except where it says otherwise.
+ */
+final class Ways implements HostProtocol {
+    private static final int REFLECTORS_MAX = 8;
+    private static final int SEARCHES_MAX = 4;
+
+    private final Paths paths;
+    private volatile @Nullable ProtocolHost host;
+    /** What relays have told, by their id; also read from loops of connections. */
+    private final Map<PeerId, List<Endpoint>> reflectors = new ConcurrentHashMap<>();
+
+    /** Only loops of connections that are asked for a way read it beside the home loop. */
+    private final Map<PeerId, WaySearch> searches = new ConcurrentHashMap<>();
+
+    private final Again again = new Again(/* soon= */ true);
+    private final Bursts bursts = new Bursts();
+
+    Ways(Paths paths) {
+        this.paths = paths;
+    }
+
+    ProtocolHost host() {
+        ProtocolHost present = host;
+        if (present == null) {
+            throw new IllegalStateException("this has joined no host yet");
+        }
+        return present;
+    }
+
+    Paths paths() {
+        return paths;
+    }
+
+    Bursts bursts() {
+        return bursts;
+    }
+
+    @Override
+    public void begin(ProtocolHost given) {
+        host = given;
+    }
+
+    @Override
+    public Map<String, StreamService> serves() {
+        return Map.of(PathTalk.PROTOCOL, this::asked);
+    }
+
+    /** Those of different relays take turns: only at different addresses do all kinds of NATs show. */
+    List<Endpoint> reflectors() {
+        List<List<Endpoint>> all = List.copyOf(reflectors.values());
+        List<Endpoint> chosen = new ArrayList<>();
+        for (int i = 0; i < REFLECTORS_MAX; i++) {
+            int place = i;
+            all.stream()
+                    .filter(of -> of.size() > place && chosen.size() < REFLECTORS_MAX)
+                    .forEach(of -> chosen.add(of.get(place)));
+        }
+        return chosen;
+    }
+
+    // ---- relays
+
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        if (!connection.relayed()) {
+            if (connection.speaks(PathTalk.WITNESS) && !reflectors.containsKey(connection.remote())) {
+                learn(connection);
+            }
+        } else if (!connection.speaks(PathTalk.PROTOCOL)) {
+            end(connection.remote(), "way-not-spoken");
+        } else if (!connection.outbound()) {
+            begin(connection);
+        }
+    }
+
+    private void learn(HostConnection relay) {
+        Optional<IpAddress> ip =
+                relay.remoteAddress().endpoint().map(Endpoint::ip).filter(IpAddress::v4);
+        if (ip.isPresent()) {
+            Question.ask(relay, Optional.empty(), testimony -> {
+                List<Endpoint> told = testimony.ports().stream()
+                        .map(port -> new Endpoint(ip.get(), port))
+                        .toList();
+                if (!told.isEmpty()) {
+                    reflectors.put(relay.remote(), told);
+                }
+            });
+        }
+    }
+
+    /** Asks the relay by which a connection goes from where it has the other side. */
+    void witness(HostConnection connection, Consumer<IpAddress> answer) {
+        List<Multiaddr.Component> way = connection.remoteAddress().components();
+        for (int i = 1; i < way.size(); i++) {
+            if (way.get(i).protocol() == MultiaddrProtocol.P2P_CIRCUIT) {
+                Optional<PeerId> relay = Multiaddr.of(way.subList(0, i)).peerId();
+                host().connections().stream()
+                        .filter(one ->
+                                !one.relayed() && Optional.of(one.remote()).equals(relay))
+                        .filter(one -> one.speaks(PathTalk.WITNESS))
+                        .findFirst()
+                        .ifPresent(one -> Question.ask(
+                                one,
+                                Optional.of(connection.remote()),
+                                testimony -> testimony.at().ifPresent(answer)));
+                return;
+            }
+        }
+    }
+
+    /**
+     * Over a relay: looks what NATs there are, while both sides still find out what the other one speaks. Directly: somebody was faster. On the
+     * connection's loop.
+     */
+    @Override
+    public void opened(HostConnection connection) {
+        ProtocolHost joined = host;
+        if (joined != null) {
+            joined.home().execute(() -> {
+                if (!connection.relayed()) {
+                    end(connection.remote(), "way-there");
+                } else if (isWorthIt(connection)) {
+                    search(connection).begin();
+                }
+            });
+        }
+    }
+
+    private void end(PeerId peer, String code) {
+        WaySearch search = searches.get(peer);
+        if (search != null) {
+            search.end(code);
+        }
+    }
+
+    @Override
+    public void disconnected(PeerId peer) {
+        reflectors.remove(peer);
+        again.forget(peer);
+        end(peer, "way-alone");
+    }
+
+    // ---- searches
+
+    private boolean isWorthIt(HostConnection connection) {
+        return connection.isOpen()
+                && !isDirect(connection.remote())
+                && !reflectors.isEmpty()
+                && searches.size() < SEARCHES_MAX
+                && !searches.containsKey(connection.remote());
+    }
+
+    boolean isDirect(PeerId peer) {
+        return LostWays.isDirect(host(), peer);
+    }
+
+    /** Whoever was called chooses. */
+    private WaySearch search(HostConnection connection) {
+        WaySearch search = new WaySearch(this, connection, /* chooses= */ !connection.outbound());
+        searches.put(connection.remote(), search);
+        return search;
+    }
+
+    private void begin(HostConnection connection) {
+        WaySearch prepared = searches.get(connection.remote());
+        WaySearch search = prepared != null && prepared.takesStream(connection)
+                ? prepared
+                : isWorthIt(connection) ? search(connection) : null;
+        if (search != null) {
+            connection
+                    .loop()
+                    .execute(
+                            () -> connection.open(List.of(PathTalk.PROTOCOL), new StreamUse<>(new PathTalk(), search)));
+        }
+    }
+
+    /** On the connection's loop. */
+    private StreamUse<?> asked(HostConnection connection) {
+        WaySearch prepared = searches.get(connection.remote());
+        if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {
+            return new StreamUse<>(new PathTalk(), prepared);
+        }
+        WaySearch search = new WaySearch(this, connection, /* chooses= */ false);
+        host().home().execute(() -> {
+            if (connection.relayed() && connection.outbound() && isWorthIt(connection)) {
+                searches.put(connection.remote(), search);
+            } else {
+                search.end("way-unwanted");
+            }
+        });
+        return new StreamUse<>(new PathTalk(), search);
+    }
+
+    /** A search is over; tries again later for as long as the relay is in use. */
+    void over(WaySearch search) {
+        HostConnection connection = search.connection();
+        PeerId peer = connection.remote();
+        if (!searches.remove(peer, search)
+                || isDirect(peer)
+                || !search.chooses()
+                || !connection.speaks(PathTalk.PROTOCOL)) {
+            return;
+        }
+        LinkLoop home = host().home();
+        home.timer(() -> begin(connection)).at(home.nowNs() + again.failed(peer));
+    }
+}

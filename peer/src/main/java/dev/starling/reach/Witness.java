@@ -1,0 +1,174 @@
+package dev.starling.reach;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.core.Machine;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.path.PathTalk;
+import dev.starling.path.Testimony;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamUse;
+import dev.starling.stun.StunServerMachine;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a relay does for those whom it joins, so that they need it no longer: it answers STUN at two ports of UDP, and tells each of two that it
+ * connects from where it has the other one.
+ */
+final class Witness {
+    private static final int DATAGRAM_BYTES_MAX = 1500;
+    private static final int WAYS_MAX = 2;
+    private static final int TOLD_MAX = 16;
+
+    /** Whether a connection of these two is carried. */
+    private final BiPredicate<PeerId, PeerId> joins;
+
+    private final Map<PeerId, List<Multiaddr>> told = new HashMap<>();
+    private @Nullable ProtocolHost host;
+    private @Nullable DatagramRun<Void> reflectors;
+    private List<Integer> ports;
+
+    /** @param ports at which somebody else answers STUN; empty for sockets of its own */
+    Witness(BiPredicate<PeerId, PeerId> joins, List<Integer> ports) {
+        this.joins = joins;
+        this.ports = List.copyOf(ports);
+    }
+
+    /** Opens the sockets. */
+    synchronized void begin(ProtocolHost given) {
+        host = given;
+        if (!ports.isEmpty()) {
+            return;
+        }
+        Endpoint any = new Endpoint(IpAddress.ANY, 0);
+        Machine<DatagramInput<Void>, DatagramOutput<Void>> machine =
+                new StunServerMachine(StunServerMachine.Config.DEFAULT);
+        try {
+            DatagramRun<Void> run = given.datagrams()
+                    .open(new DatagramJob<>(
+                            "reflectors",
+                            machine,
+                            List.of(any, any),
+                            DATAGRAM_BYTES_MAX,
+                            event -> {},
+                            e -> given.count("reflectors-broken")));
+            reflectors = run;
+            ports = List.of(run.local(0).port(), run.local(1).port());
+            given.apart("starling-reflectors", run::begin);
+        } catch (PeerException noSocket) {
+            // Others find their ways by what they know themselves.
+            given.count("reflectors-not-open");
+        }
+    }
+
+    synchronized void end() {
+        DatagramRun<Void> run = reflectors;
+        if (run != null) {
+            run.close();
+        }
+    }
+
+    private synchronized Testimony about(PeerId asker, Optional<PeerId> peer) {
+        List<Multiaddr> ways =
+                peer.filter(one -> joins.test(asker, one)).map(this::ways).orElse(List.of());
+        Optional<IpAddress> at = ways.stream()
+                .flatMap(way -> way.endpoint().stream())
+                .map(Endpoint::ip)
+                .findFirst();
+        return new Testimony(ports, at, ways);
+    }
+
+    /** From where a peer is connected, and by what; of its port it knows more itself, if it says the same address. From any thread. */
+    synchronized List<Multiaddr> ways(PeerId peer) {
+        ProtocolHost present = host;
+        return present == null
+                ? List.of()
+                : present.connections().stream()
+                        .filter(connection -> connection.remote().equals(peer) && !connection.relayed())
+                        .map(HostConnection::remoteAddress)
+                        .map(seen -> told.getOrDefault(peer, List.of()).stream()
+                                .filter(own -> alike(own, seen))
+                                .findFirst()
+                                .orElse(seen))
+                        .distinct()
+                        .limit(WAYS_MAX)
+                        .toList();
+    }
+
+    private static boolean alike(Multiaddr own, Multiaddr seen) {
+        return own.components().getFirst().equals(seen.components().getFirst())
+                && own.has(MultiaddrProtocol.UDP) == seen.has(MultiaddrProtocol.UDP);
+    }
+
+    /** A connected peer has said where it listens. */
+    synchronized void listens(PeerId peer, List<Multiaddr> at) {
+        told.put(peer, at.stream().limit(TOLD_MAX).toList());
+    }
+
+    /** It has gone. */
+    synchronized void gone(PeerId peer) {
+        told.remove(peer);
+    }
+
+    private synchronized LinkLoop home() {
+        return Objects.requireNonNull(host).home();
+    }
+
+    /** On the connection's loop. */
+    StreamUse<?> asked(HostConnection connection) {
+        return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
+            private @Nullable OpenedStream stream;
+
+            @Override
+            public void opened(OpenedStream open) {
+                stream = open;
+            }
+
+            @Override
+            public void received(ByteBuffer data) {
+                byte[] question = new byte[data.remaining()];
+                data.get(question);
+                // After what was asked before on the same connection: to be connected with this peer.
+                home().execute(() -> connection.loop().execute(() -> {
+                    OpenedStream open = stream;
+                    if (open != null) {
+                        answer(open, Bytes.wrap(question));
+                    }
+                }));
+            }
+
+            private void answer(OpenedStream open, Bytes question) {
+                try {
+                    open.write(PathTalk.framed(about(connection.remote(), Testimony.about(question))
+                            .encoded()));
+                    open.finish();
+                } catch (IllegalArgumentException malformed) {
+                    open.reset();
+                }
+            }
+
+            @Override
+            public void ended(String code, String reason) {
+                stream = null;
+            }
+        });
+    }
+}

@@ -1,0 +1,100 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Pieces between those who get the same. Whoever knows the transfer's id, which its sender draws at random, may ask. */
+final class Fellows {
+    static final String PROTOCOL = "/starling/transfer/piece/1.0.0";
+    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
+    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(20);
+
+    private final Peer peer;
+    private final Map<Bytes, Held> held = new ConcurrentHashMap<>();
+
+    /** What is there of one transfer. */
+    record Held(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
+        boolean add(int piece) {
+            synchronized (pieces) {
+                boolean fresh = !pieces.get(piece);
+                pieces.set(piece);
+                return fresh;
+            }
+        }
+
+        private boolean has(int piece) {
+            synchronized (pieces) {
+                return piece >= 0 && pieces.get(piece);
+            }
+        }
+    }
+
+    Fellows(Peer peer) {
+        this.peer = peer;
+    }
+
+    Held hold(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
+        Held made = new Held(id, listing, part, pieces);
+        held.put(id, made);
+        return made;
+    }
+
+    void release(Bytes id) {
+        held.remove(id);
+    }
+
+    /** Serves one stream of a fellow: id and number of each piece that is wanted. */
+    void serve(Stream stream) {
+        while (true) {
+            byte[] first = new byte[1];
+            if (stream.read(first, 0, 1) < 0) {
+                return;
+            }
+            byte[] rest = stream.readExactly(Taking.ID_BYTES + Integer.BYTES - 1);
+            ByteBuffer wanted =
+                    ByteBuffer.allocate(1 + rest.length).put(first).put(rest).flip();
+            byte[] id = new byte[Taking.ID_BYTES];
+            wanted.get(id);
+            int piece = wanted.getInt();
+            Held of = held.get(Bytes.wrap(id));
+            if (of == null || !of.has(piece)) {
+                stream.reset();
+                return;
+            }
+            byte[] content = new byte[of.listing.bytesOf(piece)];
+            of.part.read((long) piece * of.listing.pieceBytes(), content, 0, content.length);
+            stream.write(content);
+        }
+    }
+
+    /** Gets a piece from a fellow; whether it is right is for the caller to see. */
+    byte[] fetch(PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
+        List<Multiaddr> whole = addresses.stream()
+                .map(address ->
+                        address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
+                .toList();
+        if (whole.isEmpty()) {
+            throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has told no address");
+        }
+        Connection connection = peer.connect(whole, CONNECTED_WITHIN);
+        try (Stream stream = connection.open(PROTOCOL)) {
+            stream.timeout(ANSWERED_WITHIN);
+            stream.write(ByteBuffer.allocate(Taking.ID_BYTES + Integer.BYTES)
+                    .put(id.shared())
+                    .putInt(piece)
+                    .array());
+            return stream.readExactly(length);
+        }
+    }
+}

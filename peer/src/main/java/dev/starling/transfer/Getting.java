@@ -1,0 +1,291 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.wire.Json;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.WormholePlan;
+import dev.starling.wormhole.transit.Offer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Something that somebody gives by a code: first {@link #offered}, then {@link #take} or {@link #refuse}. For one thread, but for {@link #progress} and {@link #close}. */
+public final class Getting implements AutoCloseable {
+    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
+    /** A busy computer takes so long, while a plain connection is looked for already. */
+    private static final Duration IN_THE_END = Duration.ofSeconds(30);
+
+    private static final Duration PLAINLY_WITHIN = Duration.ofSeconds(60);
+    /** So often somebody who was reached once is tried again, each time after a while. */
+    private static final int ATTEMPTS = 15;
+
+    private static final Duration BETWEEN = Duration.ofSeconds(1);
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private final Transfers transfers;
+    private final ProtocolHost host;
+    private final TransferOptions options;
+    private final Code code;
+    private volatile Meeting meeting;
+    private Talk talk;
+    private Talk.@Nullable Agreed agreed;
+    private @Nullable Offered offer;
+    private Map<?, ?> message = Map.of();
+    private volatile @Nullable Taking taking;
+    /** Whether the sender has been reached by a way of his own, which he can be reached by again. */
+    private volatile boolean reached;
+    /** Whether one of several ways was there first. */
+    private final AtomicBoolean settled = new AtomicBoolean();
+
+    private volatile long total;
+    private volatile long done;
+    private volatile String way = "";
+
+    Getting(Transfers transfers, Code code, TransferOptions options) {
+        this.transfers = transfers;
+        this.options = options;
+        host = transfers.host();
+        this.code = code;
+        meeting = meet(false);
+        talk = new Talk(meeting, options, any -> {});
+    }
+
+    private Meeting meet(boolean again) {
+        return new Meeting(
+                host, options.server(), new WormholePlan(Optional.of(code), 2, true, again, Partner.own(host, false)));
+    }
+
+    /** The sender, and nobody else who waits for him. */
+    private Talk.Agreed sender() {
+        while (true) {
+            Talk.Agreed met = talk.agree();
+            if (met.partner().isEmpty() || met.partner().get().gives()) {
+                return met;
+            }
+            meeting.close();
+            meeting = meet(true);
+            talk = new Talk(meeting, options, any -> {});
+        }
+    }
+
+    /**
+     * Waits for the sender, and for what he has.
+     *
+     * @throws PeerException where that does not come
+     */
+    public Offered offered() {
+        Offered known = offer;
+        if (known != null) {
+            return known;
+        }
+        Talk.Agreed met = sender();
+        agreed = met;
+        talk.verify(met.keys(), reason -> meeting.say(Offer.refused(reason)));
+        message = talk.hear();
+        Offered told = Offered.of(message)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the other side offers something that this program does not know"));
+        offer = told;
+        if (told instanceof Offered.Files files) {
+            total = files.bytes();
+        } else {
+            meeting.say(Offer.accepted(true));
+        }
+        return told;
+    }
+
+    /** Does not want it; the sender's person is told. */
+    public void refuse(String reason) {
+        meeting.say(Offer.refused(reason));
+        meeting.close();
+    }
+
+    /**
+     * Takes what was offered.
+     *
+     * @return where it is, for people
+     * @throws PeerException where it does not come to that; where the offer is resumable, what has come serves the next attempt
+     */
+    public String take(Store store) {
+        if (!(offered() instanceof Offered.Files files)) {
+            throw new PeerException(PeerException.Code.UNSUPPORTED, "a text is not taken: it is there already");
+        }
+        Talk.Agreed met = Objects.requireNonNull(agreed);
+        try (Transit transit = new Transit(host, false, options)) {
+            meeting.say(transit.hints().message());
+            meeting.say(Offer.accepted(false));
+            return files.resumable() && met.partner().isPresent()
+                    ? fromStarling(transit, met, met.partner().get(), files, store)
+                    : plainly(transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN), files, store);
+        } finally {
+            meeting.close();
+        }
+    }
+
+    /** How far it is. */
+    public Progress progress() {
+        Taking present = taking;
+        if (present == null || present.pieces() == 0) {
+            return new Progress(total, done, 0, way, 0, 0);
+        }
+        // As if all pieces were equally long; at the end that is right again.
+        return new Progress(
+                total, total * present.has() / present.pieces(), total * present.kept() / present.pieces(), way, 0, 0);
+    }
+
+    // ---- from Starling
+
+    private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
+        Taking made = new Taking(host, transfers.fellows(), store);
+        taking = made;
+        Listing offered = new Listing(files.name(), files.folder(), List.of());
+        Pipe pipe = first(transit, met, partner);
+        for (int attempt = 1; ; attempt++) {
+            int before = made.has();
+            try {
+                way = pipe.way();
+                return made.from(pipe, offered);
+            } catch (PeerException broken) {
+                pipe.abort();
+                if (!isWorthAnother(broken) || attempt >= ATTEMPTS || !reached) {
+                    throw broken;
+                }
+                attempt = made.has() > before ? 1 : attempt;
+                options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
+                pipe = again(partner, broken);
+            }
+        }
+    }
+
+    /** What an attempt to reach the sender has come to: a way, or why there is none. */
+    private record Attempt(Optional<Pipe> pipe, Optional<PeerException> failed) {}
+
+    /** A stream of libp2p; where that takes long, whichever is there first, that or a plain connection. */
+    private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
+        Letters<Attempt> attempts = new Letters<>(host);
+        attempt(attempts, "a way to the sender", () -> stream(partner, IN_THE_END));
+        Optional<Attempt> early = attempts.next(CONNECTED_WITHIN);
+        if (early.isPresent() && early.get().pipe().isPresent()) {
+            return early.get().pipe().get();
+        }
+        options.notes()
+                .accept("no way of its own to the sender"
+                        + early.flatMap(Attempt::failed)
+                                .map(why -> " (" + why.getMessage() + ")")
+                                .orElse(" yet")
+                        + "; trying a plain one");
+        attempt(
+                attempts,
+                "a plain way to the sender",
+                () -> transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN));
+        Attempt next = attempts.next();
+        if (next.pipe().isEmpty() && early.isEmpty()) {
+            next = attempts.next();
+        }
+        Optional<PeerException> none = next.failed();
+        return next.pipe().orElseThrow(none::orElseThrow);
+    }
+
+    private void attempt(Letters<Attempt> attempts, String name, Supplier<Pipe> way) {
+        host.apart(name, () -> {
+            try {
+                Pipe pipe = way.get();
+                if (settled.compareAndSet(false, true)) {
+                    attempts.put(new Attempt(Optional.of(pipe), Optional.empty()));
+                } else {
+                    // The sender may have begun to talk on it.
+                    pipe.abort();
+                }
+            } catch (PeerException failed) {
+                attempts.put(new Attempt(Optional.empty(), Optional.of(failed)));
+            }
+        });
+    }
+
+    private static boolean isWorthAnother(PeerException broken) {
+        return switch (broken.code()) {
+            case RESET, CLOSED, TIMEOUT, UNREACHABLE -> true;
+            default -> false;
+        };
+    }
+
+    private Pipe stream(Partner partner, Duration within) {
+        Connection connection = transfers.peer().connect(partner.addresses(), within);
+        Pipe stream = new StreamPipe(connection.open(Transfers.PROTOCOL));
+        reached = true;
+        return stream;
+    }
+
+    private Pipe again(Partner partner, PeerException broken) {
+        Pending<Boolean> late = host.pending();
+        host.home()
+                .execute(() -> host.home()
+                        .timer(() -> late.complete(true))
+                        .at(host.home().nowNs() + SendingSession.RETURNS_WITHIN.toNanos()));
+        while (!late.isDone()) {
+            // Who gives up says so by way of the mailbox.
+            talk.hear(BETWEEN);
+            try {
+                return stream(partner, CONNECTED_WITHIN);
+            } catch (PeerException gone) {
+                if (gone.code() == PeerException.Code.INTERRUPTED) {
+                    throw gone;
+                }
+            }
+        }
+        throw broken;
+    }
+
+    // ---- from programs of magic-wormhole
+
+    private String plainly(Pipe pipe, Offered.Files files, Store store) {
+        way = pipe.way();
+        Offer known = Offer.of(message).orElseThrow();
+        long bytes = switch (known) {
+            case Offer.Folder folder -> folder.zipBytes();
+            case Offer.File file -> file.bytes();
+            case Offer.Text text -> 0;
+        };
+        total = bytes;
+        try (Store.Part part = files.folder()
+                ? store.zipped(files.name(), bytes, files.bytes())
+                : store.part(Listing.file(files.name(), bytes, 0, 0))) {
+            Hashes.Running hash = new Hashes.Running();
+            byte[] block = new byte[BLOCK_BYTES];
+            for (long at = 0; at < bytes; ) {
+                int count = pipe.read(block, 0, (int) Math.min(block.length, bytes - at));
+                if (count < 0) {
+                    throw new PeerException(PeerException.Code.RESET, "the sender has ended before the file did");
+                }
+                hash.update(block, 0, count);
+                part.write(at, block, 0, count);
+                at += count;
+                done = at;
+            }
+            String where = part.finish();
+            byte[] last = Bytes.utf8(
+                            Json.write(Map.of("ack", "ok", "sha256", hash.end().hex())))
+                    .shared();
+            pipe.write(last, 0, last.length);
+            pipe.close();
+            return where;
+        }
+    }
+
+    /** Gives up, unless it is done. */
+    @Override
+    public void close() {
+        meeting.close();
+    }
+}

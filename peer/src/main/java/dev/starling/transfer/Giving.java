@@ -1,0 +1,175 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives all to one receiver who has Starling, too: each piece, or the word who else has it. */
+final class Giving {
+    private static final int NUMBERED = Integer.BYTES;
+
+    private final ProtocolHost host;
+    private final Contents contents;
+    private final Listing listing;
+    private final Bytes id;
+    private final Flock flock;
+
+    /** @param id by which those who get this know each other */
+    Giving(ProtocolHost host, Contents contents, Bytes id) {
+        this.host = host;
+        this.contents = contents;
+        this.id = id;
+        listing = contents.listing();
+        flock = new Flock(host, listing.pieces());
+    }
+
+    Flock flock() {
+        return flock;
+    }
+
+    /** What one receiver has by now. */
+    interface Watch {
+        void has(int pieces, int kept);
+    }
+
+    /**
+     * Talks until the receiver has everything.
+     *
+     * @param peer who it is, where others can reach it
+     * @throws PeerException where it does not come to that
+     */
+    void to(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, Watch watch) {
+        Wire wire = new Wire(pipe);
+        wire.write(Wire.LISTING, Bytes.concat(id, Bytes.wrap(listing.encode())).shared());
+        BitSet kept = confirmed(wire.read(Wire.HAVE).rest());
+        wire.write(Wire.CONFIRMED, kept.toByteArray());
+        Flock.Member member = flock.join(peer, addresses, kept);
+        watch.has(kept.cardinality(), kept.cardinality());
+        Letters<Optional<PeerException>> end = new Letters<>(host);
+        host.apart(
+                "giving, what comes back",
+                () -> end.put(listen(wire, member, () -> watch.has(flock.has(member), kept.cardinality()))));
+        try {
+            String wrong = "";
+            try {
+                if (give(wire, member)) {
+                    wrong = contents.changed().orElse("");
+                    wire.write(Wire.END, wrong.getBytes(StandardCharsets.UTF_8));
+                }
+            } catch (PeerException unreadable) {
+                if (unreadable.code() != PeerException.Code.STORAGE) {
+                    throw unreadable;
+                }
+                // The receiver learns that, too, and does not wait for better times.
+                wrong = contents.changed().orElse("it cannot be read any more");
+                wire.write(Wire.END, wrong.getBytes(StandardCharsets.UTF_8));
+            }
+            Optional<PeerException> failed = end.next();
+            if (!wrong.isEmpty()) {
+                throw changed(wrong);
+            }
+            failed.ifPresent(why -> {
+                throw why;
+            });
+        } finally {
+            flock.leave(member);
+        }
+    }
+
+    /** What both sides tell their people where {@link Contents#changed} says something. */
+    static PeerException changed(String what) {
+        return new PeerException(PeerException.Code.STORAGE, "it changed while it was being sent: " + what);
+    }
+
+    private BitSet confirmed(byte[] have) {
+        BitSet right = new BitSet();
+        ByteBuffer all = ByteBuffer.wrap(have);
+        byte[] hash = new byte[Wire.HASH_BYTES];
+        while (all.remaining() >= NUMBERED + Wire.HASH_BYTES) {
+            int piece = all.getInt();
+            all.get(hash);
+            if (piece >= 0 && piece < listing.pieces() && Arrays.equals(hash, hash(piece))) {
+                right.set(piece);
+            }
+        }
+        return right;
+    }
+
+    private byte[] hash(int piece) {
+        byte[] content = new byte[listing.bytesOf(piece)];
+        contents.read((long) piece * listing.pieceBytes(), content, 0, content.length);
+        return Hashes.sha256(content);
+    }
+
+    /** Whether the receiver has everything; otherwise he has gone. */
+    private boolean give(Wire wire, Flock.Member member) {
+        byte[] message = new byte
+                [NUMBERED + Math.min(listing.pieceBytes(), (int) Math.min(Integer.MAX_VALUE - 64, listing.bytes()))];
+        while (true) {
+            switch (flock.next(member)) {
+                case Flock.Step.Give(int piece) -> {
+                    int length = listing.bytesOf(piece);
+                    ByteBuffer.wrap(message).putInt(piece);
+                    contents.read((long) piece * listing.pieceBytes(), message, NUMBERED, length);
+                    wire.write(Wire.PIECE, message, NUMBERED + length);
+                }
+                case Flock.Step.Fetch(int piece, Flock.Member from) -> {
+                    ProtoWriter told = new ProtoWriter()
+                            .number(1, piece)
+                            .bytes(2, hash(piece))
+                            .bytes(3, from.peer.orElseThrow().bytes());
+                    from.addresses.forEach(address -> told.bytes(4, address.bytes()));
+                    wire.write(Wire.ELSEWHERE, told.toArray());
+                }
+                case Flock.Step.Complete complete -> {
+                    return true;
+                }
+                case Flock.Step.Gone gone -> {
+                    return false;
+                }
+            }
+        }
+    }
+
+    /** What the receiver says, until it has all in its place; or what went wrong. */
+    private Optional<PeerException> listen(Wire wire, Flock.Member member, Runnable changed) {
+        try {
+            while (true) {
+                Wire.Message message = wire.read();
+                switch (message.kind()) {
+                    case Wire.GOT -> flock.got(member, message.body().getInt());
+                    case Wire.MISSED -> {
+                        int piece = message.body().getInt();
+                        flock.missed(member, piece, PeerId.of(Bytes.wrap(message.rest())));
+                    }
+                    case Wire.DONE -> {
+                        return Optional.empty();
+                    }
+                    default ->
+                        throw new PeerException(
+                                PeerException.Code.PROTOCOL, "the receiver says what only a sender does");
+                }
+                changed.run();
+            }
+        } catch (PeerException gone) {
+            flock.leave(member);
+            wire.pipe().abort();
+            return Optional.of(gone);
+        } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
+            flock.leave(member);
+            wire.pipe().abort();
+            return Optional.of(new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", nonsense));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Env;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Shelf;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.link.TextServer;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.mailbox.MailboxInput;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import dev.starling.wormhole.mailbox.MailboxOutput;
+import dev.starling.wormhole.mailbox.MailboxServer;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A mailbox server on a peer, for {@link Transfers} and magic-wormhole's programs. Whoever has the connections, such as {@code dev.starling.net.web.MailboxDoor}, hands in what
+ * comes. What waits is kept on the peer's shelf. Safe to use from any thread.
+ */
+public final class Mailboxes implements TextServer {
+    /** A restart within so long may lose what was said last; clients say it again. */
+    private static final long KEEP_NS = 200_000_000L;
+
+    private static final String SHELF = "mailboxes";
+
+    private final ProtocolHost host;
+    private final MailboxServer server;
+    private final Shelf shelf;
+    private final LoopEnv<MailboxOutput> env;
+    private final LinkLoop.Timer looks;
+    private final LinkLoop.Timer keeps;
+    private final Map<Long, Visitor> visitors = new HashMap<>();
+    private long numbers;
+    private boolean changed;
+
+    private Mailboxes(ProtocolHost host, MailboxLimits limits, String notice) {
+        this.host = host;
+        server = new MailboxServer(limits, notice);
+        shelf = host.shelf(SHELF);
+        env = new LoopEnv<>(host.home(), this::perform);
+        looks = host.home().timer(() -> handle(new MailboxInput.Tick()));
+        keeps = host.home().timer(this::keep);
+        host.home().execute(() -> {
+            if (!server.restore(shelf.whole(), host.home().nowNs())) {
+                host.count("mailboxes-unreadable");
+            }
+        });
+    }
+
+    /**
+     * Begins to serve.
+     *
+     * @param notice what everybody who comes is to read; may be empty
+     */
+    public static Mailboxes on(Peer peer, MailboxLimits limits, String notice) {
+        return new Mailboxes(ProtocolHost.of(peer), limits, notice);
+    }
+
+    @Override
+    public Visit enter(Visitor visitor) {
+        Entered entered = new Entered(visitor);
+        host.home().execute(entered::begin);
+        return entered;
+    }
+
+    private final class Entered implements Visit {
+        private final Visitor visitor;
+        private long number;
+
+        Entered(Visitor visitor) {
+            this.visitor = visitor;
+        }
+
+        void begin() {
+            number = numbers++;
+            visitors.put(number, visitor);
+            handle(new MailboxInput.Joined(number));
+        }
+
+        @Override
+        public void said(String text) {
+            host.home().execute(() -> handle(new MailboxInput.Said(number, text)));
+        }
+
+        @Override
+        public void left() {
+            host.home().execute(() -> {
+                visitors.remove(number);
+                handle(new MailboxInput.Left(number));
+            });
+        }
+    }
+
+    // ---- on the home loop
+
+    private void handle(MailboxInput input) {
+        server.handle(input, env.now());
+        looks.at(server.deadlineNs());
+    }
+
+    private void perform(MailboxOutput output) {
+        switch (output) {
+            case MailboxOutput.Send(long number, String text) -> {
+                Visitor visitor = visitors.get(number);
+                if (visitor != null) {
+                    visitor.send(text);
+                }
+            }
+            case MailboxOutput.Dismiss(long number, String reason) -> {
+                Visitor visitor = visitors.get(number);
+                if (visitor != null) {
+                    visitor.dismiss(reason);
+                }
+            }
+            case MailboxOutput.Changed change -> {
+                if (!changed) {
+                    changed = true;
+                    keeps.at(host.home().nowNs() + KEEP_NS);
+                }
+            }
+        }
+    }
+
+    private void keep() {
+        changed = false;
+        keeps.at(Env.NEVER);
+        shelf.whole(server.snapshot());
+    }
+}

@@ -1,0 +1,158 @@
+package dev.starling.transfer;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.WormholeInput;
+import dev.starling.wormhole.WormholeMachine;
+import dev.starling.wormhole.WormholeOutput;
+import dev.starling.wormhole.WormholePlan;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a {@link WormholeMachine} on the home loop, for a thread that waits for what it tells. */
+final class Meeting implements AutoCloseable {
+    private static final Duration GOOD_BYE = Duration.ofSeconds(5);
+
+    private final ProtocolHost host;
+    private final URI server;
+    private final WormholeMachine machine;
+    private final LinkLoop.Timer timer;
+    private final LoopEnv<WormholeOutput> env;
+    private final Letters<WormholeOutput> told;
+    /** The conversation of now; what an earlier one still says is for nobody. */
+    private @Nullable Talk talk;
+
+    private volatile boolean over;
+
+    Meeting(ProtocolHost host, URI server, WormholePlan plan) {
+        this.host = host;
+        this.server = server;
+        machine = new WormholeMachine(plan);
+        told = new Letters<>(host);
+        env = new LoopEnv<>(host.home(), this::perform);
+        timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
+        host.home().execute(this::connect);
+    }
+
+    // ---- on the home loop
+
+    private void handle(WormholeInput input) {
+        machine.handle(input, env.now());
+        timer.at(machine.deadlineNs());
+    }
+
+    private void perform(WormholeOutput output) {
+        switch (output) {
+            case WormholeOutput.Connect connect -> connect();
+            case WormholeOutput.Send(String text) -> {
+                if (talk != null) {
+                    talk.send(text);
+                }
+            }
+            case WormholeOutput.Disconnect disconnect -> {
+                if (talk != null) {
+                    talk.end();
+                }
+                talk = null;
+            }
+            case WormholeOutput.Notice o -> told.put(o);
+            case WormholeOutput.Named o -> told.put(o);
+            case WormholeOutput.NobodyYet o -> told.put(o);
+            case WormholeOutput.Agreed o -> told.put(o);
+            case WormholeOutput.Heard o -> told.put(o);
+            case WormholeOutput.Closed o -> end(o);
+            case WormholeOutput.Failed o -> end(o);
+        }
+    }
+
+    private void end(WormholeOutput last) {
+        over = true;
+        told.put(last);
+    }
+
+    private void connect() {
+        Talk made = new Talk();
+        talk = made;
+        try {
+            made.begin(host.converse(server, made));
+        } catch (PeerException refused) {
+            host.home().execute(() -> made.over(String.valueOf(refused.getMessage())));
+        }
+    }
+
+    /** One connection with the server. */
+    private final class Talk implements TextLink.Handler {
+        private @Nullable TextLink link;
+
+        void begin(TextLink made) {
+            link = made;
+        }
+
+        void send(String text) {
+            if (link != null) {
+                link.send(text);
+            }
+        }
+
+        void end() {
+            if (link != null) {
+                link.close();
+            }
+        }
+
+        private void now(WormholeInput input) {
+            host.home().execute(() -> {
+                if (talk == this) {
+                    handle(input);
+                }
+            });
+        }
+
+        @Override
+        public void opened() {
+            now(new WormholeInput.Connected());
+        }
+
+        @Override
+        public void received(String text) {
+            now(new WormholeInput.Received(text));
+        }
+
+        @Override
+        public void closed(String reason) {
+            host.home().execute(() -> over(reason));
+        }
+
+        private void over(String reason) {
+            if (talk == this) {
+                talk = null;
+                handle(new WormholeInput.Disconnected(reason));
+            }
+        }
+    }
+
+    // ---- for the thread that waits
+
+    Letters<WormholeOutput> told() {
+        return told;
+    }
+
+    void say(Map<String, @Nullable Object> message) {
+        host.home().execute(() -> handle(new WormholeInput.Say(message)));
+    }
+
+    /** Says good-bye; what was said before reaches the server, within a while. */
+    @Override
+    public void close() {
+        host.home().execute(() -> handle(new WormholeInput.Close()));
+        boolean waits = true;
+        while (!over && waits) {
+            waits = told.next(GOOD_BYE).isPresent();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.starling.transfer;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other side, where it has Starling as well: who it is, and where it is reached.
+ *
+ * @param gives whether it has something to give; two who wait for the same sender can meet
+ */
+record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
+    private static final String NAME = "starling";
+    private static final long VERSION = 1;
+    private static final int ADDRESSES_MAX = 20;
+
+    /** What we say of ourselves, in the message that others ignore. */
+    static Map<String, @Nullable Object> own(ProtocolHost host, boolean gives) {
+        Map<String, @Nullable Object> told = new LinkedHashMap<>();
+        told.put("transfer", VERSION);
+        told.put("gives", gives);
+        told.put("peer", host.identity().peerId().toString());
+        told.put(
+                "addresses",
+                host.addresses().stream()
+                        .limit(ADDRESSES_MAX)
+                        .map(Multiaddr::toString)
+                        .toList());
+        return Map.of(NAME, told);
+    }
+
+    static Optional<Partner> of(Map<?, ?> versions) {
+        if (!(versions.get(NAME) instanceof Map<?, ?> told)
+                || !(told.get("transfer") instanceof Long version)
+                || version < VERSION
+                || !(told.get("peer") instanceof String peer)
+                || !(told.get("addresses") instanceof List<?> addresses)) {
+            return Optional.empty();
+        }
+        try {
+            PeerId id = PeerId.parse(peer);
+            Multiaddr suffix = Multiaddr.parse("/p2p/" + id);
+            return Optional.of(new Partner(
+                    id,
+                    addresses.stream()
+                            .limit(ADDRESSES_MAX)
+                            .map(address -> Multiaddr.parse(String.valueOf(address)))
+                            .map(address -> address.peerId().isPresent() ? address : address.encapsulate(suffix))
+                            .toList(),
+                    Boolean.TRUE.equals(told.get("gives"))));
+        } catch (IllegalArgumentException nonsense) {
+            return Optional.empty();
+        }
+    }
+}

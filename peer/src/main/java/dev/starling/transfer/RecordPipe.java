@@ -1,0 +1,75 @@
+package dev.starling.transfer;
+
+import dev.starling.peer.PeerException;
+import dev.starling.wormhole.transit.Records;
+import dev.starling.wormhole.transit.TransitKeys;
+import java.nio.ByteBuffer;
+
+/** Sealed records on a plain link, as magic-wormhole's programs have them. */
+final class RecordPipe implements Pipe {
+    /** What those programs write, too. */
+    private static final int RECORD_BYTES = 16 << 10;
+
+    private final Pipe link;
+    private final Records writing;
+    private final Records reading;
+    private byte[] left = new byte[0];
+    private int leftFrom;
+
+    RecordPipe(Pipe link, TransitKeys keys, boolean sender) {
+        this.link = link;
+        writing = keys.records(sender);
+        reading = keys.records(!sender);
+    }
+
+    /** Waits for the next record, and returns all that is in it. */
+    byte[] record() {
+        int length = ByteBuffer.wrap(link.readExactly(Records.LENGTH_BYTES)).getInt();
+        if (length < 0 || length > Records.BYTES_MAX) {
+            throw new PeerException(PeerException.Code.TOO_LARGE, "a record of " + (length & 0xffff_ffffL) + " bytes");
+        }
+        byte[] content = reading.open(link.readExactly(length));
+        if (content == null) {
+            throw new PeerException(
+                    PeerException.Code.RESET, "a record was altered on its way, or is not the next one");
+        }
+        return content;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        while (leftFrom == left.length) {
+            left = record();
+            leftFrom = 0;
+        }
+        int count = Math.min(length, left.length - leftFrom);
+        System.arraycopy(left, leftFrom, into, offset, count);
+        leftFrom += count;
+        return count;
+    }
+
+    @Override
+    public synchronized void write(byte[] from, int offset, int length) {
+        for (int at = 0; at < length; at += RECORD_BYTES) {
+            int count = Math.min(RECORD_BYTES, length - at);
+            byte[] record = new byte[Records.sealedBytes(count)];
+            writing.seal(from, offset + at, count, record, 0);
+            link.write(record, 0, record.length);
+        }
+    }
+
+    @Override
+    public void close() {
+        link.close();
+    }
+
+    @Override
+    public void abort() {
+        link.abort();
+    }
+
+    @Override
+    public String way() {
+        return link.way();
+    }
+}

@@ -1,0 +1,353 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.wire.Json;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.WormholePlan;
+import dev.starling.wormhole.transit.Offer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One receiver: from waiting for him to the last byte. */
+final class SendingSession implements AutoCloseable {
+    /** So long a receiver with Starling has to come by a way of its own; then both look for a plain connection. */
+    private static final Duration COMES_WITHIN = Duration.ofSeconds(8);
+    /** One whose connection broke has so long to come back. */
+    static final Duration RETURNS_WITHIN = Duration.ofSeconds(20);
+
+    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
+    private static final int BLOCK_BYTES = 256 << 10;
+    private static final String GIVEN_UP = "the sender has given up";
+
+    private final Transfers transfers;
+    private final ProtocolHost host;
+    private final Gift gift;
+    private final @Nullable Giving giving;
+    private final TransferOptions options;
+    private final WormholePlan plan;
+    private final Letters<Sending.News> news;
+    private final Pending<Code> code;
+    private volatile @Nullable Meeting meeting;
+    private volatile boolean active;
+    private volatile boolean connected;
+    private volatile boolean met;
+    private volatile boolean over;
+    private volatile long done;
+    private volatile long kept;
+    private volatile String way = "";
+    private volatile @Nullable Pipe pipe;
+    private volatile boolean abandoned;
+    /** What was done at the last look; −1 where something has moved since the one before. */
+    private long seen = -1;
+
+    private boolean stuck;
+
+    SendingSession(
+            Transfers transfers,
+            Gift gift,
+            @Nullable Giving giving,
+            TransferOptions options,
+            WormholePlan plan,
+            Letters<Sending.News> news,
+            Pending<Code> code) {
+        this.transfers = transfers;
+        this.gift = gift;
+        this.giving = giving;
+        this.options = options;
+        this.plan = plan;
+        this.news = news;
+        this.code = code;
+        host = transfers.host();
+    }
+
+    boolean isActive() {
+        return active && !over;
+    }
+
+    /** Whether something is on its way to the receiver, or has been until a moment ago. */
+    boolean isConnected() {
+        return isActive() && connected;
+    }
+
+    /** Whether nothing has moved since this was asked last. */
+    boolean isStuck() {
+        stuck = isActive() && done == seen;
+        seen = done;
+        return stuck;
+    }
+
+    /** What {@link #isStuck} said last. */
+    boolean wasStuck() {
+        return stuck && isActive();
+    }
+
+    /** The receiver has come back another way. */
+    void abandon() {
+        abandoned = true;
+        Pipe present = pipe;
+        if (present != null) {
+            present.abort();
+        }
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    long done() {
+        return done;
+    }
+
+    long kept() {
+        return kept;
+    }
+
+    String way() {
+        return way;
+    }
+
+    void run() {
+        Meeting made = new Meeting(host, options.server(), plan);
+        meeting = made;
+        plan.code().ifPresent(code::complete);
+        Talk talk = new Talk(made, options, code::complete);
+        try {
+            Talk.Agreed agreed = talk.agree();
+            met = true;
+            news.put(new Sending.News.Met());
+            news.put(serve(made, talk, agreed));
+        } catch (PeerException failed) {
+            news.put(new Sending.News.Failed(failed));
+        } finally {
+            over = true;
+            made.close();
+        }
+    }
+
+    private Sending.News serve(Meeting made, Talk talk, Talk.Agreed agreed) {
+        try {
+            talk.verify(agreed.keys(), reason -> made.say(Offer.refused(reason)));
+            return switch (gift) {
+                case Gift.Text(String text) -> {
+                    made.say(new Offer.Text(text).message());
+                    talk.hear();
+                    news.put(new Sending.News.Wanted());
+                    yield new Sending.News.Finished();
+                }
+                case Gift.Files(Contents contents) -> files(made, talk, agreed, contents);
+            };
+        } catch (PeerException failed) {
+            return active
+                    ? new Sending.News.Broken(true, failed)
+                    : failed.code() == PeerException.Code.RESET
+                            ? new Sending.News.Refused(failed)
+                            : new Sending.News.Broken(false, failed);
+        }
+    }
+
+    private Sending.News files(Meeting made, Talk talk, Talk.Agreed agreed, Contents contents) {
+        try (Transit transit = new Transit(host, true, options)) {
+            made.say(transit.hints().message());
+            Optional<Partner> partner = agreed.partner();
+            if (partner.isPresent()) {
+                Arrivals arrivals = new Arrivals(partner.get());
+                transfers.expect(partner.get().peer(), arrivals::serve);
+                try {
+                    made.say(Offered.message(contents.listing(), options.from()));
+                    wanted(talk);
+                    arrivals.await(() -> transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN));
+                } finally {
+                    transfers.expectNot(partner.get().peer());
+                }
+            } else {
+                ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
+                made.say(offer(contents.listing(), zip).message());
+                wanted(talk);
+                plainly(transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN), contents, zip);
+            }
+            return new Sending.News.Finished();
+        }
+    }
+
+    private void wanted(Talk talk) {
+        Map<?, ?> answer = talk.hear();
+        if (!(answer.get("answer") instanceof Map<?, ?>)) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the other side does not say whether it wants it");
+        }
+        active = true;
+        news.put(new Sending.News.Wanted());
+    }
+
+    private static Offer offer(Listing listing, @Nullable ZipStream zip) {
+        return zip == null
+                ? new Offer.File(listing.name(), listing.bytes())
+                : new Offer.Folder(listing.name(), zip.bytes(), listing.bytes(), listing.files());
+    }
+
+    // ---- to programs of magic-wormhole
+
+    /** Where the bytes come from. */
+    private interface Source {
+        int read(byte[] into, int length);
+    }
+
+    private void plainly(Pipe pipe, Contents contents, @Nullable ZipStream zip) {
+        way = pipe.way();
+        connected = true;
+        long total = zip == null ? contents.listing().bytes() : zip.bytes();
+        Hashes.Running hash = new Hashes.Running();
+        byte[] block = new byte[BLOCK_BYTES];
+        Source source = zip == null
+                ? (into, length) -> {
+                    contents.read(done, into, 0, length);
+                    return length;
+                }
+                : (into, length) -> zip.read(into, 0, length);
+        for (long sent = 0; sent < total; ) {
+            int count = source.read(block, (int) Math.min(block.length, total - sent));
+            hash.update(block, 0, count);
+            pipe.write(block, 0, count);
+            sent += count;
+            done = sent;
+        }
+        contents.changed().ifPresent(changed -> {
+            pipe.abort();
+            throw Giving.changed(changed);
+        });
+        Object answer = Json.parse(Bytes.wrap(((RecordPipe) pipe).record()).text());
+        pipe.close();
+        if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
+            throw new PeerException(PeerException.Code.RESET, "the receiver does not say that it has everything");
+        }
+        if (told.get("sha256") instanceof String theirs
+                && !theirs.equals(hash.end().hex())) {
+            throw new PeerException(PeerException.Code.RESET, "the receiver has got something else than was sent");
+        }
+    }
+
+    // ---- to Starling
+
+    /** What becomes of a receiver with Starling. */
+    private sealed interface Visit {
+        /** He has come. */
+        record Began() implements Visit {}
+
+        /** He has everything. */
+        record Served() implements Visit {}
+
+        /** He was cut off. */
+        record Broke(PeerException why) implements Visit {}
+
+        /** There is no plain connection either. */
+        record NoWay(PeerException why) implements Visit {}
+    }
+
+    /** A receiver who comes by a stream of his own, perhaps several times. */
+    private final class Arrivals {
+        private final Partner partner;
+        private final AtomicBoolean busy = new AtomicBoolean();
+        private final Letters<Visit> visits = new Letters<>(host);
+
+        Arrivals(Partner partner) {
+            this.partner = partner;
+        }
+
+        /** On a thread of whoever brings the pipe. */
+        void serve(Pipe pipe) {
+            if (!active || !busy.compareAndSet(false, true)) {
+                pipe.abort();
+                return;
+            }
+            visits.put(new Visit.Began());
+            SendingSession.this.pipe = pipe;
+            connected = true;
+            way = pipe.way();
+            Visit end = new Visit.Served();
+            try {
+                Listing listing = ((Gift.Files) gift).contents().listing();
+                Objects.requireNonNull(giving)
+                        .to(pipe, Optional.of(partner.peer()), partner.addresses(), (pieces, before) -> {
+                            done = Math.min(listing.bytes(), (long) pieces * listing.pieceBytes());
+                            kept = Math.min(listing.bytes(), (long) before * listing.pieceBytes());
+                        });
+            } catch (PeerException broken) {
+                end = new Visit.Broke(broken);
+            }
+            connected = false;
+            visits.put(end);
+            busy.set(false);
+        }
+
+        /** Waits until the receiver has everything, or has not come back. */
+        void await(Supplier<Pipe> otherwise) {
+            Optional<Visit> next = visits.next(COMES_WITHIN);
+            if (next.isEmpty()) {
+                host.apart("giving plainly", () -> plainly(otherwise));
+                next = Optional.of(visits.next());
+            }
+            boolean here = false;
+            Optional<PeerException> gone = Optional.empty();
+            while (next.isPresent()) {
+                switch (next.get()) {
+                    case Visit.Began began -> here = true;
+                    case Visit.Served served -> {
+                        return;
+                    }
+                    case Visit.Broke(PeerException why) -> {
+                        if (why.code() == PeerException.Code.STORAGE || abandoned) {
+                            throw why;
+                        }
+                        here = false;
+                        gone = Optional.of(why);
+                    }
+                    case Visit.NoWay(PeerException why) -> {
+                        // Unless he has come by a way of his own meanwhile, only later than usual.
+                        if (!here && gone.isEmpty()) {
+                            throw why;
+                        }
+                    }
+                }
+                next = visits.next(here ? Letters.FOREVER : RETURNS_WITHIN);
+            }
+            throw gone.orElseThrow();
+        }
+
+        private void plainly(Supplier<Pipe> way) {
+            Pipe found;
+            try {
+                found = way.get();
+            } catch (PeerException none) {
+                visits.put(new Visit.NoWay(none));
+                return;
+            }
+            serve(found);
+        }
+    }
+
+    /** Tells whoever is getting it that there is no more. */
+    void giveUp() {
+        Meeting present = meeting;
+        if (present != null && met && !over) {
+            present.say(Offer.refused(GIVEN_UP));
+            abandon();
+        }
+        close();
+    }
+
+    @Override
+    public void close() {
+        Meeting present = meeting;
+        if (present != null && !over) {
+            host.apart("closing a meeting", present::close);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.starling.transfer;
+
+import dev.starling.peer.Connection;
+import dev.starling.peer.Stream;
+
+/** A stream of libp2p. */
+record StreamPipe(Stream stream) implements Pipe {
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        return stream.read(into, offset, length);
+    }
+
+    @Override
+    public void write(byte[] from, int offset, int length) {
+        stream.write(from, offset, length);
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+
+    @Override
+    public void abort() {
+        stream.reset();
+    }
+
+    @Override
+    public String way() {
+        Connection connection = stream.connection();
+        return connection.relayed() ? "by way of a relay" : "directly";
+    }
+}

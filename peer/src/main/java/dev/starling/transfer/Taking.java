@@ -1,0 +1,185 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Gets all from a sender who has Starling, too, and pieces from others who are getting it. */
+final class Taking {
+    static final int ID_BYTES = 16;
+    private static final int HASH_ENTRY_BYTES = Integer.BYTES + Wire.HASH_BYTES;
+
+    private final ProtocolHost host;
+    private final Fellows fellows;
+    private final Store store;
+    private final AtomicInteger has = new AtomicInteger();
+    private volatile int pieces;
+    private volatile int kept;
+
+    Taking(ProtocolHost host, Fellows fellows, Store store) {
+        this.host = host;
+        this.fellows = fellows;
+        this.store = store;
+    }
+
+    int has() {
+        return has.get();
+    }
+
+    int pieces() {
+        return pieces;
+    }
+
+    int kept() {
+        return kept;
+    }
+
+    /**
+     * Talks until all is there.
+     *
+     * @return where it is
+     * @throws PeerException where it does not come to that; what has come stays for the next attempt
+     */
+    String from(Pipe pipe, Listing offered) {
+        Wire wire = new Wire(pipe);
+        byte[] first = wire.read(Wire.LISTING).rest();
+        if (first.length < ID_BYTES) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing is too short");
+        }
+        Bytes id = Bytes.of(first, 0, ID_BYTES);
+        Listing listing = listing(first);
+        if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender gives something else than was offered");
+        }
+        pieces = listing.pieces();
+        try (Store.Part part = store.part(listing)) {
+            wire.write(Wire.HAVE, hashes(listing, part));
+            BitSet right = Wire.bits(wire.read(Wire.CONFIRMED).rest(), pieces);
+            kept = right.cardinality();
+            has.set(kept);
+            Fellows.Held held = fellows.hold(id, listing, part, right);
+            try {
+                take(wire, listing, part, held);
+            } finally {
+                fellows.release(id);
+            }
+            String where = part.finish();
+            wire.write(Wire.DONE, new byte[0]);
+            pipe.close();
+            return where;
+        }
+    }
+
+    private static Listing listing(byte[] message) {
+        try {
+            return Listing.decode(Arrays.copyOfRange(message, ID_BYTES, message.length));
+        } catch (IllegalArgumentException | ArithmeticException wrong) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL, "the sender's listing makes no sense: " + wrong.getMessage(), wrong);
+        }
+    }
+
+    /** Of the pieces that an earlier attempt has left; the sender says which are right. */
+    private static byte[] hashes(Listing listing, Store.Part part) {
+        BitSet present = part.present();
+        ByteArrayOutputStream all = new ByteArrayOutputStream(present.cardinality() * HASH_ENTRY_BYTES);
+        for (int piece = present.nextSetBit(0); piece >= 0; piece = present.nextSetBit(piece + 1)) {
+            byte[] content = new byte[listing.bytesOf(piece)];
+            part.read((long) piece * listing.pieceBytes(), content, 0, content.length);
+            all.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(piece).array());
+            all.writeBytes(Hashes.sha256(content));
+        }
+        return all.toByteArray();
+    }
+
+    private void take(Wire wire, Listing listing, Store.Part part, Fellows.Held held) {
+        while (true) {
+            Wire.Message message = wire.read();
+            switch (message.kind()) {
+                case Wire.PIECE -> {
+                    int piece = message.body().getInt();
+                    if (piece < 0 || piece >= pieces || message.body().remaining() != listing.bytesOf(piece)) {
+                        throw new PeerException(
+                                PeerException.Code.PROTOCOL, "the sender gives a piece that there is not");
+                    }
+                    part.write(
+                            (long) piece * listing.pieceBytes(),
+                            message.body().array(),
+                            message.body().position(),
+                            message.body().remaining());
+                    arrived(wire, part, held, piece);
+                }
+                case Wire.ELSEWHERE -> elsewhere(wire, listing, part, held, message.rest());
+                case Wire.END -> {
+                    String changed = Bytes.wrap(message.rest()).text();
+                    if (!changed.isEmpty()) {
+                        throw Giving.changed(changed);
+                    }
+                    return;
+                }
+                default ->
+                    throw new PeerException(PeerException.Code.PROTOCOL, "the sender says what only a receiver does");
+            }
+        }
+    }
+
+    private void arrived(Wire wire, Store.Part part, Fellows.Held held, int piece) {
+        part.has(piece);
+        if (held.add(piece)) {
+            has.incrementAndGet();
+        }
+        wire.write(Wire.GOT, piece);
+    }
+
+    private void elsewhere(Wire wire, Listing listing, Store.Part part, Fellows.Held held, byte[] told) {
+        int piece = -1;
+        Bytes hash = Bytes.EMPTY;
+        Bytes peer = Bytes.EMPTY;
+        List<Multiaddr> addresses = new ArrayList<>();
+        ProtoReader reader = ProtoReader.of(told);
+        while (reader.next()) {
+            switch (reader.field()) {
+                case 1 -> piece = (int) reader.number();
+                case 2 -> hash = reader.bytes(Wire.HASH_BYTES);
+                case 3 -> peer = reader.bytes(64);
+                case 4 -> addresses.add(Multiaddr.of(reader.bytes(1024)));
+                default -> reader.skip();
+            }
+        }
+        if (piece < 0 || piece >= pieces) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender tells of a piece that there is not");
+        }
+        int wanted = piece;
+        Bytes expected = hash;
+        PeerId from = PeerId.of(peer);
+        host.apart("a piece from a fellow", () -> {
+            try {
+                byte[] content = fellows.fetch(from, addresses, held.id(), wanted, listing.bytesOf(wanted));
+                if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
+                    part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
+                    arrived(wire, part, held, wanted);
+                    return;
+                }
+                host.count("transfer-wrong-piece");
+            } catch (PeerException gone) {
+                host.count("transfer-piece-missed");
+            }
+            try {
+                wire.write(Wire.MISSED, wanted, from.bytes().shared());
+            } catch (PeerException over) {
+                // The sender is gone, too, which the thread that reads learns.
+            }
+        });
+    }
+}

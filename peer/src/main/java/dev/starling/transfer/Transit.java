@@ -1,0 +1,215 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.transit.Hints;
+import dev.starling.wormhole.transit.TransitKeys;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds one plain connection with the other side, as magic-wormhole's programs do: both listen and dial all places that they know, a relay a moment later, and the
+ * sender chooses.
+ */
+final class Transit implements AutoCloseable {
+    private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
+    private static final Duration GREETING_WITHIN = Duration.ofSeconds(60);
+    private static final int SIDE_BYTES = 8;
+
+    private final ProtocolHost host;
+    private final boolean sender;
+    private final Optional<Hints.Place> relay;
+    private final Letters<Pipe> found;
+    /** The same on all connections by way of a relay. */
+    private final Bytes side;
+
+    private final List<Listening> listenings = new ArrayList<>();
+    private final List<Dialing> dialings = new CopyOnWriteArrayList<>();
+    private final List<PlainPipe> greeted = new CopyOnWriteArrayList<>();
+    private final List<String> reasons = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean chosen = new AtomicBoolean();
+    /** Who comes in before the keys are known waits for them. */
+    private volatile @Nullable TransitKeys keys;
+
+    Transit(ProtocolHost host, boolean sender, TransferOptions options) {
+        this.host = host;
+        this.sender = sender;
+        relay = options.relay();
+        found = new Letters<>(host);
+        side = drawn(host, SIDE_BYTES);
+        if (options.listens()) {
+            for (String any : List.of("/ip4/0.0.0.0/tcp/0", "/ip6/::/tcp/0")) {
+                try {
+                    listenings.add(host.listenPlainly(Multiaddr.parse(any), link -> accepted(link, "directly", false)));
+                } catch (PeerException without) {
+                    // Such as a machine without IPv6: the other one is enough, and dialing is left.
+                }
+            }
+        }
+    }
+
+    /** Random bytes, which only the home loop has. */
+    static Bytes drawn(ProtocolHost host, int length) {
+        Pending<Bytes> drawn = host.pending();
+        host.home().execute(() -> {
+            byte[] bytes = new byte[length];
+            host.home().random().nextBytes(bytes);
+            drawn.complete(Bytes.wrap(bytes));
+        });
+        return drawn.await(Letters.FOREVER).orElseThrow();
+    }
+
+    /** Where the other side may come in. */
+    Hints hints() {
+        List<Endpoint> all = listenings.stream()
+                .flatMap(listening -> listening.addresses().stream())
+                .flatMap(address -> address.endpoint().stream())
+                .toList();
+        // This machine's own address is of use to nobody else.
+        List<Endpoint> outside =
+                all.stream().filter(at -> !at.ip().isLoopback()).toList();
+        return new Hints(
+                (outside.isEmpty() ? all : outside)
+                        .stream()
+                                .map(at -> new Hints.Place(at.ip().toString(), at.port()))
+                                .distinct()
+                                .toList(),
+                relay.stream().toList());
+    }
+
+    /**
+     * Waits for the connection.
+     *
+     * @throws PeerException with UNREACHABLE and what came of each attempt
+     */
+    Pipe connect(TransitKeys with, Hints theirs, Duration atMost) {
+        keys = with;
+        theirs.direct().forEach(place -> dial(place, false));
+        if (!theirs.direct().isEmpty()) {
+            Optional<Pipe> early = found.next(RELAYS_AFTER);
+            if (early.isPresent()) {
+                return early.get();
+            }
+        }
+        List<Hints.Place> relays = new ArrayList<>(theirs.relays());
+        relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
+        relays.forEach(place -> dial(place, true));
+        return found.next(atMost)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.UNREACHABLE,
+                        "no way to the other side: "
+                                + (reasons.isEmpty() ? "nobody came" : String.join("; ", reasons))));
+    }
+
+    private void dial(Hints.Place place, boolean relayed) {
+        Multiaddr address;
+        try {
+            address = address(place);
+        } catch (IllegalArgumentException wrong) {
+            reasons.add(place + " is no address");
+            return;
+        }
+        dialings.add(host.dialPlainly(
+                address,
+                link -> accepted(link, relayed ? "by way of the relay " + place : "directly", relayed),
+                (code, reason) -> reasons.add(reason)));
+    }
+
+    private static Multiaddr address(Hints.Place place) {
+        IpAddress ip;
+        try {
+            ip = IpAddress.parse(place.host());
+        } catch (IllegalArgumentException name) {
+            return Multiaddr.parse("/dns/" + place.host() + "/tcp/" + place.port());
+        }
+        return Multiaddr.of(new Endpoint(ip, place.port()), "tcp");
+    }
+
+    private LinkHandler accepted(Link link, String way, boolean relayed) {
+        PlainPipe pipe = new PlainPipe(host, link, way);
+        pipe.patience(GREETING_WITHIN);
+        greeted.add(pipe);
+        host.apart("transit", () -> greet(pipe, relayed));
+        return pipe;
+    }
+
+    private void greet(PlainPipe pipe, boolean relayed) {
+        boolean ours = false;
+        try {
+            ours = meets(pipe, relayed);
+        } catch (PeerException gone) {
+            reasons.add(pipe.way() + ": " + gone.getMessage());
+        }
+        if (ours) {
+            greeted.remove(pipe);
+            pipe.patience(Letters.FOREVER);
+            found.put(new RecordPipe(pipe, Objects.requireNonNull(keys), sender));
+        } else {
+            pipe.abort();
+        }
+    }
+
+    /** Whether the other side is there, and this connection is the one. */
+    private boolean meets(PlainPipe pipe, boolean relayed) {
+        TransitKeys with = keys;
+        if (with == null) {
+            return false;
+        }
+        if (relayed) {
+            write(pipe, with.relayRequest(side.hex()));
+            if (!reads(pipe, TransitKeys.RELAYED)) {
+                return false;
+            }
+        }
+        write(pipe, with.greeting(sender));
+        if (!reads(pipe, with.greeting(!sender))) {
+            return false;
+        }
+        if (!sender) {
+            return reads(pipe, TransitKeys.GO);
+        }
+        boolean first = chosen.compareAndSet(false, true);
+        write(pipe, first ? TransitKeys.GO : TransitKeys.NEVERMIND);
+        return first;
+    }
+
+    private static void write(Pipe pipe, String line) {
+        byte[] bytes = line.getBytes(StandardCharsets.US_ASCII);
+        pipe.write(bytes, 0, bytes.length);
+    }
+
+    private static boolean reads(Pipe pipe, String line) {
+        byte[] expected = line.getBytes(StandardCharsets.US_ASCII);
+        for (byte one : expected) {
+            // One at a time: what somebody else says may be shorter.
+            if (pipe.readExactly(1)[0] != one) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Gives up all but the connection that was found. */
+    @Override
+    public void close() {
+        dialings.forEach(Dialing::cancel);
+        listenings.forEach(Listening::close);
+        greeted.forEach(PlainPipe::abort);
+    }
+}

@@ -1,0 +1,234 @@
+package dev.starling.transfer;
+
+import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.transit.RelayDesk;
+import dev.starling.wormhole.transit.TransitKeys;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A relay on a peer for transfers that find no direct way, also those of magic-wormhole's programs. It passes on sealed bytes between two who share a secret, and dials
+ * nobody.
+ */
+public final class TransitRelay implements AutoCloseable {
+    private static final int CONNECTIONS_MAX = 2_000;
+    private static final long WAITING_NS_MAX = 900_000_000_000L;
+    private static final int UNSENT_MAX = 1 << 20;
+    private static final long SECOND_NS = 1_000_000_000L;
+
+    private final ProtocolHost host;
+    private final long bytesPerSecond;
+    private final Listening listening;
+    private final Map<Long, End> ends = new ConcurrentHashMap<>();
+    private final AtomicLong numbers = new AtomicLong();
+    /** Guarded by itself. */
+    private final RelayDesk desk = new RelayDesk();
+
+    private TransitRelay(ProtocolHost host, Multiaddr address, long bytesPerSecond) {
+        this.host = host;
+        this.bytesPerSecond = bytesPerSecond;
+        listening = host.listenPlainly(address, this::accepted);
+    }
+
+    /**
+     * Begins to relay.
+     *
+     * @param address of TCP, such as {@code /ip4/0.0.0.0/tcp/4001}
+     * @param bytesPerSecond what one side of a pair may send
+     * @throws dev.starling.peer.PeerException with CANNOT_BIND
+     */
+    public static TransitRelay on(Peer peer, Multiaddr address, long bytesPerSecond) {
+        return new TransitRelay(ProtocolHost.of(peer), address, bytesPerSecond);
+    }
+
+    /** Where it listens. */
+    public List<Multiaddr> addresses() {
+        return listening.addresses();
+    }
+
+    private LinkHandler accepted(Link link) {
+        End end = new End(numbers.incrementAndGet(), link);
+        if (ends.size() >= CONNECTIONS_MAX) {
+            host.count("transit-relay-full");
+            link.loop().execute(link::abort);
+        } else {
+            ends.put(end.number, end);
+            end.begin();
+        }
+        return end;
+    }
+
+    private void perform(RelayDesk.Answer answer) {
+        switch (answer) {
+            case RelayDesk.Answer.Refuse(long connection, String line) -> {
+                host.count("transit-relay-refused");
+                say(connection, line, true);
+            }
+            case RelayDesk.Answer.Spare(long connection) -> say(connection, "", true);
+            case RelayDesk.Answer.Join(long first, long second) -> {
+                End one = ends.get(first);
+                End other = ends.get(second);
+                if (one != null && other != null) {
+                    host.count("transit-relay-pairs");
+                    one.other = other;
+                    other.other = one;
+                    say(first, TransitKeys.RELAYED, false);
+                    say(second, TransitKeys.RELAYED, false);
+                } else {
+                    say(first, "", true);
+                    say(second, "", true);
+                }
+            }
+        }
+    }
+
+    private void say(long connection, String line, boolean last) {
+        End end = ends.get(connection);
+        if (end != null) {
+            end.write(ByteBuffer.wrap(RelayDesk.bytes(line)), last);
+        }
+    }
+
+    /** One connection. What is not marked otherwise is its loop's. */
+    private final class End implements LinkHandler {
+        final long number;
+        private final Link link;
+        private final LinkLoop.Timer timer;
+        /** Read from both loops. */
+        private volatile @Nullable End other;
+
+        private final AtomicLong unsent = new AtomicLong();
+        /** Since when, and how much, in this second. */
+        private long secondNs;
+
+        private long bytes;
+        private volatile boolean full;
+        private boolean resting;
+        private boolean joined;
+
+        End(long number, Link link) {
+            this.number = number;
+            this.link = link;
+            timer = link.loop().timer(this::due);
+        }
+
+        void begin() {
+            link.loop().execute(() -> timer.at(link.loop().nowNs() + WAITING_NS_MAX));
+        }
+
+        /** It has waited for the other side too long, or rested long enough. */
+        private void due() {
+            timer.at(Env.NEVER);
+            if (other == null) {
+                link.abort();
+            } else {
+                resting = false;
+                link.reading(!full);
+            }
+        }
+
+        /** From any thread. */
+        void write(ByteBuffer data, boolean last) {
+            unsent.addAndGet(data.remaining());
+            link.loop().execute(() -> {
+                link.write(data);
+                link.flush();
+                if (last) {
+                    link.finish();
+                }
+            });
+        }
+
+        @Override
+        public void received(ByteBuffer data) {
+            if (!joined) {
+                // Whoever brings two together says so to both before it lets go of the desk: nothing may overtake that.
+                synchronized (desk) {
+                    if (other == null) {
+                        desk.received(number, data).forEach(TransitRelay.this::perform);
+                        return;
+                    }
+                }
+                joined = true;
+            }
+            End to = Objects.requireNonNull(other);
+            int count = data.remaining();
+            to.write(ByteBuffer.allocate(count).put(data).flip(), false);
+            if (to.unsent.get() > UNSENT_MAX) {
+                full = true;
+                link.reading(false);
+            }
+            pace(count);
+        }
+
+        private void pace(int count) {
+            long now = link.loop().nowNs();
+            if (now - secondNs >= SECOND_NS) {
+                secondNs = now;
+                bytes = 0;
+            }
+            bytes += count;
+            if (bytes >= bytesPerSecond) {
+                resting = true;
+                link.reading(false);
+                timer.at(secondNs + SECOND_NS);
+            }
+        }
+
+        @Override
+        public void pause() {}
+
+        @Override
+        public void sent(int count) {
+            End from = other;
+            if (unsent.addAndGet(-count) < UNSENT_MAX / 2 && from != null && from.full) {
+                from.link.loop().execute(() -> {
+                    from.full = false;
+                    from.link.reading(!from.resting);
+                });
+            }
+        }
+
+        @Override
+        public void ended() {
+            End to = other;
+            if (to != null) {
+                to.write(ByteBuffer.allocate(0), true);
+            } else {
+                link.finish();
+            }
+        }
+
+        @Override
+        public void closed(String code, String reason) {
+            timer.at(Env.NEVER);
+            ends.remove(number);
+            End to = other;
+            if (to == null) {
+                synchronized (desk) {
+                    desk.left(number);
+                }
+            } else {
+                to.link.loop().execute(to.link::finish);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        listening.close();
+        ends.values().forEach(end -> end.link.loop().execute(end.link::abort));
+    }
+}

@@ -1,0 +1,33 @@
+package dev.starling.sim.link;
+
+import dev.starling.peer.link.Dialing;
+import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.VirtualTime;
+
+/** Datagrams without meaning, now and every 100 ms, until they are no longer wanted or ten seconds are over. */
+final class SimOpening implements Dialing {
+    private static final long GAP_NS = 100_000_000L;
+    private static final int COUNT = 100;
+
+    private final VirtualTime time;
+    private final Happening datagram;
+    private int left = COUNT;
+
+    SimOpening(VirtualTime time, Happening datagram) {
+        this.time = time;
+        this.datagram = datagram;
+        time.soon(this::next);
+    }
+
+    private void next() {
+        if (left-- > 0) {
+            datagram.happen();
+            time.schedule(time.nowNs() + GAP_NS, this::next);
+        }
+    }
+
+    @Override
+    public void cancel() {
+        left = 0;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.starling.sim.link;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.TextServer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Servers that are talked to in texts. Each text takes as long, and none is lost. */
+public final class SimTexts {
+    private static final long ONE_WAY_NS = Duration.ofMillis(20).toNanos();
+
+    private final Map<URI, TextServer> servers = new HashMap<>();
+
+    public SimTexts() {}
+
+    /** Somebody is reached at this address from now on. */
+    public void serve(URI address, TextServer server) {
+        servers.put(address, server);
+    }
+
+    TextLink converse(LinkLoop loop, URI address, TextLink.Handler handler) {
+        if (!String.valueOf(address.getScheme()).startsWith("ws")) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, address + " is no WebSocket server");
+        }
+        Talk talk = new Talk(loop, address, handler);
+        talk.later(talk::begin);
+        return talk;
+    }
+
+    private final class Talk implements TextLink {
+        private final LinkLoop loop;
+        private final URI address;
+        private final Handler handler;
+        private TextServer.Visit visit = new TextServer.Visit() {
+            @Override
+            public void said(String text) {}
+
+            @Override
+            public void left() {}
+        };
+        private boolean over;
+
+        Talk(LinkLoop loop, URI address, Handler handler) {
+            this.loop = loop;
+            this.address = address;
+            this.handler = handler;
+        }
+
+        private void later(Runnable what) {
+            loop.execute(() -> loop.timer(what).at(loop.nowNs() + ONE_WAY_NS));
+        }
+
+        private void begin() {
+            TextServer server = servers.get(address);
+            if (server == null) {
+                end("nobody listens at " + address);
+                return;
+            }
+            handler.opened();
+            visit = server.enter(new Face(this));
+        }
+
+        private void end(String reason) {
+            if (!over) {
+                over = true;
+                handler.closed(reason);
+            }
+        }
+
+        // ---- the client's
+
+        @Override
+        public void send(String text) {
+            later(() -> {
+                if (!over) {
+                    visit.said(text);
+                }
+            });
+        }
+
+        @Override
+        public void close() {
+            later(() -> {
+                if (!over) {
+                    over = true;
+                    visit.left();
+                }
+            });
+        }
+    }
+
+    /** What the server has of a conversation. */
+    private record Face(Talk talk) implements TextServer.Visitor {
+        @Override
+        public void send(String text) {
+            talk.later(() -> {
+                if (!talk.over) {
+                    talk.handler.received(text);
+                }
+            });
+        }
+
+        @Override
+        public void dismiss(String reason) {
+            talk.later(() -> {
+                talk.visit.left();
+                talk.end(reason);
+            });
+        }
+    }
+}

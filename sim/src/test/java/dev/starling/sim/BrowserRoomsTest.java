@@ -1,0 +1,265 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.Awareness;
+import dev.starling.document.Document;
+import dev.starling.document.SyncMessages;
+import dev.starling.document.wire.ByteReader;
+import dev.starling.document.wire.ByteWriter;
+import dev.starling.documents.Browser;
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.documents.Visit;
+import dev.starling.peer.Peer;
+import dev.starling.rooms.RoomConfig;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Browsers at different peers in one room. */
+class BrowserRoomsTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(7);
+    private final List<Client> clients = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer open(Peer... known) {
+        return world.peer(options -> {
+            options.srp(false).listen("/ip4/0.0.0.0/tcp/4001");
+            for (Peer peer : known) {
+                options.bootstrap(peer.addresses().getFirst().toString());
+            }
+        });
+    }
+
+    /** Does what a page with Yjs and y-websocket does. */
+    private final class Client implements Browser {
+        final Document document;
+        final Awareness awareness;
+        private final Deque<Bytes> arrived = new ArrayDeque<>();
+        private Visit visit;
+        String dismissed = "";
+
+        Client(long number, BrowserRooms rooms, String room, String password) {
+            document = new Document(number);
+            awareness = new Awareness(number, 0);
+            awareness.show("user", "client " + number, 0);
+            awareness.onChange(news -> {
+                if (!news.different()) {
+                    List<Long> changed = new ArrayList<>(news.added());
+                    changed.addAll(news.updated());
+                    changed.addAll(news.removed());
+                    tell(changed);
+                }
+            });
+            document.onUpdate((update, origin) -> {
+                if (origin != this) {
+                    say(0, SyncMessages.update(update));
+                }
+            });
+            clients.add(this);
+            connect(rooms, room, password);
+        }
+
+        void connect(BrowserRooms rooms, String room, String password) {
+            visit = rooms.enter(room, password, this);
+            say(0, SyncMessages.hello(document));
+            tell(List.of(document.client()));
+        }
+
+        private void tell(List<Long> of) {
+            ByteWriter out = new ByteWriter();
+            out.block(awareness.encode(of));
+            say(1, out.toBytes());
+        }
+
+        private void say(int type, byte[] content) {
+            visit.said(Bytes.concat(Bytes.of((byte) type), Bytes.wrap(content)));
+        }
+
+        @Override
+        public void send(Bytes message) {
+            arrived.add(message);
+        }
+
+        @Override
+        public void send(String text) {
+            throw new AssertionError(text);
+        }
+
+        @Override
+        public void dismiss(int code, String why) {
+            dismissed = code + " " + why;
+        }
+
+        void take() {
+            for (Bytes message = arrived.poll(); message != null; message = arrived.poll()) {
+                if (message.at(0) == 0) {
+                    SyncMessages.received(message.slice(1, message.length()).toArray(), document, this)
+                            .ifPresent(answer -> say(0, answer));
+                } else if (message.at(0) == 1) {
+                    ByteReader in =
+                            new ByteReader(message.slice(1, message.length()).toArray());
+                    awareness.apply(in.block(), this, 0);
+                }
+            }
+        }
+
+        String text() {
+            return document.text("t").toString();
+        }
+    }
+
+    private boolean until(BooleanSupplier condition) {
+        return world.runUntil(
+                () -> {
+                    clients.forEach(Client::take);
+                    return condition.getAsBoolean();
+                },
+                SOON);
+    }
+
+    @Test
+    void browsers_at_different_peers_share_text_and_see_each_other_and_the_application_too() {
+        Peer first = open();
+        Peer second = open(first);
+        Client ann = new Client(10, BrowserRooms.on(first), "plan", "");
+        ann.document.text("t").insert(0, "hello");
+        Client ben = new Client(20, BrowserRooms.on(second), "plan", "");
+        OpenDocument here = Documents.on(open(second)).open("plan", "plan");
+        here.presence().show(Map.of("user", "an application"));
+        assertThat(until(() -> ben.text().equals("hello")
+                        && ann.awareness.states().size() == 3
+                        && ben.awareness.states().size() == 3
+                        && here.presence().everybody().size() == 3))
+                .as("%s %s", ben.text(), ann.awareness.states())
+                .isTrue();
+        assertThat(ann.awareness.states().get(20L)).containsEntry("user", "client 20");
+        here.edit(open -> open.text("t").insert(5, " all"));
+        ben.document.text("t").insert(0, "oh, ");
+        assertThat(until(() -> ann.text().equals("oh, hello all") && ben.text().equals(ann.text())))
+                .isTrue();
+    }
+
+    @Test
+    void who_closes_the_page_is_gone_at_once_and_who_loses_his_peer_within_seconds() {
+        Peer first = open();
+        Peer second = open(first);
+        Peer third = open(first, second);
+        Client ann = new Client(10, BrowserRooms.on(first), "plan", "");
+        Client ben = new Client(20, BrowserRooms.on(second), "plan", "");
+        BrowserRooms last = BrowserRooms.on(third);
+        Client cas = new Client(30, last, "plan", "");
+        assertThat(until(() ->
+                        clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
+                .isTrue();
+        cas.visit.left();
+        clients.remove(cas);
+        long from = world.elapsed().toMillis();
+        assertThat(until(() ->
+                        clients.stream().allMatch(one -> one.awareness.states().size() == 2)))
+                .isTrue();
+        assertThat(world.elapsed().toMillis() - from).isLessThan(1500);
+        clients.remove(ben);
+        world.crash(second);
+        from = world.elapsed().toMillis();
+        assertThat(until(() -> ann.awareness.states().size() == 1)).isTrue();
+        assertThat(world.elapsed().toMillis() - from).isLessThan(8000);
+        // He comes back by another peer, with what he wrote meanwhile.
+        ben.document.text("t").insert(0, "still here");
+        clients.add(ben);
+        ben.connect(last, "plan", "");
+        assertThat(until(() -> ann.awareness.states().size() == 2 && ann.text().equals("still here")))
+                .isTrue();
+    }
+
+    @Test
+    void a_room_lives_on_when_the_peer_goes_that_all_others_have_begun_with() {
+        Peer first = open();
+        Documents.on(first).open("plan", "plan").presence();
+        List<Peer> others = List.of(open(first), open(first), open(first));
+        others.forEach(peer -> new Client(10 * clients.size() + 10, BrowserRooms.on(peer), "plan", ""));
+        assertThat(until(() ->
+                        clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
+                .isTrue();
+        world.run(Duration.ofSeconds(10));
+        world.crash(first);
+        clients.getFirst().document.text("t").insert(0, "still here");
+        assertThat(until(() -> clients.stream().allMatch(one -> one.text().equals("still here"))))
+                .isTrue();
+        world.run(Duration.ofSeconds(20));
+        clients.forEach(Client::take);
+        assertThat(clients).allMatch(one -> one.awareness.states().size() == 3);
+    }
+
+    @Test
+    void another_password_is_another_room_unless_the_application_says_who_comes_in() {
+        Peer peer = open();
+        Client ann = new Client(10, BrowserRooms.on(peer), "plan", "secret");
+        Client eve = new Client(20, BrowserRooms.on(peer), "plan", "guess");
+        ann.document.text("t").insert(0, "private");
+        assertThat(until(() -> !eve.text().isEmpty())).isFalse();
+        BrowserRooms strict = BrowserRooms.on(
+                peer,
+                options -> options.opening((room, password) -> password.equals("secret")
+                        ? Optional.of(Documents.on(peer).open(room, password))
+                        : Optional.empty()));
+        assertThat(new Client(30, strict, "plan", "guess").dismissed).startsWith("4403 ");
+        Client ben = new Client(40, strict, "plan", "secret");
+        assertThat(until(() -> ben.text().equals("private"))).isTrue();
+    }
+
+    @Test
+    void there_are_as_many_rooms_and_browsers_as_may_be_and_empty_rooms_make_way() {
+        BrowserRooms rooms =
+                BrowserRooms.on(open(), options -> options.roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
+        Client ann = new Client(10, rooms, "a", "");
+        new Client(20, rooms, "b", "");
+        assertThat(new Client(30, rooms, "a", "").dismissed).isEqualTo("1013 the room is full");
+        assertThat(new Client(40, rooms, "c", "").dismissed).startsWith("1013 ");
+        clients.get(2).visit.left();
+        ann.visit.left();
+        assertThat(new Client(50, rooms, "c", "").dismissed).isEmpty();
+        assertThat(rooms.browsers()).isEqualTo(2);
+    }
+
+    @Test
+    void twenty_browsers_at_five_peers_edit_at_once_and_end_equal() {
+        SplittableRandom random = new SplittableRandom(3);
+        List<Peer> peers = new ArrayList<>(List.of(open()));
+        while (peers.size() < 5) {
+            peers.add(open(peers.get(random.nextInt(peers.size()))));
+        }
+        List<BrowserRooms> rooms = peers.stream().map(BrowserRooms::on).toList();
+        for (int i = 0; i < 20; i++) {
+            new Client(100 + i, rooms.get(i % 5), "plan", "");
+        }
+        for (int i = 0; i < 100; i++) {
+            Client one = clients.get(random.nextInt(20));
+            one.document.text("t").insert(random.nextInt(one.text().length() + 1), "word ");
+            world.run(Duration.ofMillis(random.nextInt(20)));
+            clients.forEach(Client::take);
+        }
+        assertThat(until(() -> clients.stream().map(Client::text).distinct().count() == 1
+                        && clients.getFirst().text().length() == 500
+                        && clients.stream()
+                                .allMatch(one -> one.awareness.states().size() == 20)))
+                .isTrue();
+    }
+}

@@ -1,0 +1,119 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A connection is replaced when its way has gone, and never because somebody is late (docs/protocol/reach.md, "When a way is lost"). */
+class LostWaysTest {
+    private static final String ECHO = "/echo/1.0.0";
+
+    private static final class Homes implements AutoCloseable {
+        final SimulatedWorld world;
+        final Peer relay;
+        final Peer one;
+        final Peer other;
+
+        Homes(long seed, Duration lag, double loss) {
+            world = SimulatedWorld.seeded(seed)
+                    .latency(Duration.ofMillis(10), Duration.ofMillis(40))
+                    .loss(loss)
+                    .loopLag(lag);
+            relay = world.peer(options -> options.srp(false)
+                    .listen("/ip4/0.0.0.0/tcp/4001")
+                    .protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE))));
+            one = home();
+            other = home();
+            other.handle(ECHO, stream -> {
+                while (true) {
+                    stream.write(stream.readExactly(1));
+                }
+            });
+            world.run(Duration.ofSeconds(60));
+        }
+
+        private Peer home() {
+            world.nextNat(NatKind.parse("prc").orElseThrow());
+            return world.peer(options -> options.srp(false)
+                    .listen("/ip4/0.0.0.0/tcp/4001")
+                    .bootstrap(relay.addresses().getFirst().toString()));
+        }
+
+        long counted(String name) {
+            long all = 0;
+            for (Peer peer : List.of(relay, one, other)) {
+                all += peer.status().counters().getOrDefault("host." + name, 0L);
+            }
+            return all;
+        }
+
+        @Override
+        public void close() {
+            world.close();
+        }
+    }
+
+    /** Four loops are between a question and its answer: together they stay below the ten seconds after which the muxer gives up. */
+    @ParameterizedTest
+    @CsvSource({"0, 0.02", "1000, 0", "2000, 0", "2000, 0.01"})
+    void whoever_is_late_keeps_his_streams(int lagMs, double loss) {
+        long doubts = 0;
+        for (int seed = 1; seed <= 3; seed++) {
+            try (Homes homes = new Homes(seed, Duration.ofMillis(lagMs), loss)) {
+                try (Stream stream = homes.one.open(homes.other.peerId(), ECHO)) {
+                    stream.timeout(Duration.ofMinutes(5));
+                    for (int i = 0; i < 600; i++) {
+                        stream.write(new byte[] {(byte) i});
+                        assertThat(stream.readExactly(1)).containsExactly((byte) i);
+                        homes.world.sleep(Duration.ofMillis(50));
+                    }
+                }
+                doubts += homes.counted("way-silent");
+                assertThat(homes.counted("way-lost")).as("seed %d", seed).isZero();
+            }
+        }
+        if (lagMs >= 1000) {
+            assertThat(doubts).isPositive();
+        }
+    }
+
+    @Test
+    void a_stream_whose_way_has_gone_is_told_so_and_the_next_one_takes_another() {
+        try (Homes homes = new Homes(1, Duration.ZERO, 0)) {
+            List<String> ends = new ArrayList<>();
+            Connection before;
+            try (Stream stream = homes.one.open(homes.other.peerId(), ECHO)) {
+                before = stream.connection();
+                stream.write(new byte[1]);
+                stream.readExactly(1);
+                homes.world.simulator().rebootNat(homes.world.node(homes.other), true);
+                Duration gone = homes.world.elapsed();
+                stream.write(new byte[1]);
+                try {
+                    stream.readExactly(1);
+                } catch (PeerException told) {
+                    ends.add(told.getMessage());
+                }
+                assertThat(homes.world.elapsed().minus(gone)).isLessThan(Duration.ofSeconds(2));
+            }
+            assertThat(ends).singleElement().asString().contains("its way was gone");
+            try (Stream stream = homes.one.open(homes.other.peerId(), ECHO)) {
+                assertThat(stream.connection().number()).isNotEqualTo(before.number());
+                stream.write(new byte[] {7});
+                assertThat(stream.readExactly(1)).containsExactly((byte) 7);
+            }
+        }
+    }
+}

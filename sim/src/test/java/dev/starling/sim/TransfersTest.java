@@ -1,0 +1,355 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.identity.Hashes;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Getting;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.Offered;
+import dev.starling.transfer.Sending;
+import dev.starling.transfer.Store;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.Transfers;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files by a short code among whole peers, in virtual time. */
+class TransfersTest {
+    private static final URI SERVER = URI.create("ws://mailbox.example:4000/v1");
+    private static final int BYTES = 4 << 20;
+
+    private SimulatedWorld world = SimulatedWorld.seeded(5);
+
+    @BeforeEach
+    void serve() {
+        world.latency(Duration.ofMillis(5), Duration.ofMillis(15)).bandwidth(200_000_000, 1 << 20);
+        world.serve(SERVER, Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer open() {
+        return world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+    }
+
+    private static void set(TransferOptions options) {
+        options.server(SERVER).relay(Optional.empty());
+    }
+
+    /** A file of random bytes; counts what is read of it. */
+    private static final class Film implements Contents {
+        final byte[] bytes = new byte[BYTES + 12_345];
+        final AtomicLong read = new AtomicLong();
+        volatile Optional<String> changed = Optional.empty();
+        volatile boolean broken;
+
+        Film() {
+            new SplittableRandom(9).nextBytes(bytes);
+        }
+
+        @Override
+        public Listing listing() {
+            return Listing.file("film.mkv", bytes.length, 0644, 1_000);
+        }
+
+        @Override
+        public void read(long position, byte[] into, int offset, int length) {
+            if (broken) {
+                throw new PeerException(PeerException.Code.STORAGE, "film.mkv cannot be read");
+            }
+            read.addAndGet(length);
+            System.arraycopy(bytes, (int) position, into, offset, length);
+        }
+
+        @Override
+        public Optional<String> changed() {
+            return changed;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** A disk that keeps parts from one attempt to the next. */
+    private static final class Disk implements Store, Store.Part {
+        private byte[] bytes = new byte[0];
+        private final BitSet pieces = new BitSet();
+        private long written;
+        private boolean finished;
+
+        @Override
+        public OptionalLong free() {
+            return OptionalLong.empty();
+        }
+
+        @Override
+        public Part part(Listing listing) {
+            if (bytes.length != listing.bytes()) {
+                bytes = new byte[(int) listing.bytes()];
+                pieces.clear();
+            }
+            return this;
+        }
+
+        @Override
+        public Part zipped(String name, long length, long contentBytes) {
+            throw new IllegalStateException("between Starlings nothing is packed");
+        }
+
+        @Override
+        public synchronized BitSet present() {
+            return (BitSet) pieces.clone();
+        }
+
+        @Override
+        public synchronized void write(long position, byte[] from, int offset, int length) {
+            written += length;
+            System.arraycopy(from, offset, bytes, (int) position, length);
+        }
+
+        @Override
+        public void read(long position, byte[] into, int offset, int length) {
+            System.arraycopy(bytes, (int) position, into, offset, length);
+        }
+
+        @Override
+        public synchronized void has(int piece) {
+            pieces.set(piece);
+        }
+
+        @Override
+        public String finish() {
+            finished = true;
+            return "there";
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static void isThere(Film film, Disk disk) {
+        assertThat(disk.finished).isTrue();
+        assertThat(Hashes.sha256(disk.bytes)).isEqualTo(Hashes.sha256(film.bytes));
+    }
+
+    private static String take(Peer peer, Code code, Disk disk) {
+        try (Getting getting = Transfers.on(peer).get(code, TransfersTest::set)) {
+            assertThat(getting.offered())
+                    .isInstanceOfSatisfying(
+                            Offered.Files.class,
+                            files -> assertThat(files.name()).isEqualTo("film.mkv"));
+            return getting.take(disk);
+        }
+    }
+
+    @Test
+    void a_file_arrives_whole_and_both_sides_know_it() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            assertThat(sending.code().text()).matches("[1-9]-[a-z]+-[a-z]+");
+            assertThat(take(open(), sending.code(), disk)).isEqualTo("there");
+            sending.await();
+            assertThat(sending.progress().finished()).isEqualTo(1);
+        }
+        isThere(film, disk);
+        assertThat(film.read).hasValue(film.bytes.length);
+    }
+
+    @Test
+    void a_text_is_there_at_once() {
+        try (Sending sending = Transfers.on(open()).send("under the mat", TransfersTest::set);
+                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
+            assertThat(getting.offered()).isEqualTo(new Offered.Text("under the mat"));
+            sending.await();
+        }
+    }
+
+    @Test
+    void the_sender_learns_that_it_is_not_wanted() {
+        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
+                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
+            getting.offered();
+            getting.refuse("not now");
+            assertThatThrownBy(sending::await).isInstanceOf(PeerException.class).hasMessageContaining("not now");
+        }
+    }
+
+    @Test
+    void a_wrong_code_is_told_on_both_sides() {
+        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
+                Getting getting = Transfers.on(open())
+                        .get(new Code(sending.code().nameplate() + "-adroitness-aardvark"), TransfersTest::set)) {
+            assertThatThrownBy(getting::offered).hasMessageContaining("another code");
+            assertThatThrownBy(sending::await).hasMessageContaining("another code");
+        }
+    }
+
+    /** As {@code kill -9} and the same command again. */
+    @ParameterizedTest
+    @ValueSource(longs = {50, 120})
+    void a_receiver_who_was_killed_gets_nothing_twice(long afterMs) {
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            Code code = sending.code();
+            Peer first = open();
+            world.spawn("first attempt", () -> {
+                try {
+                    take(first, code, disk);
+                } catch (PeerException killed) {
+                    // That is what happens.
+                }
+            });
+            world.runUntil(() -> disk.written > 0, Duration.ofSeconds(20));
+            world.run(Duration.ofMillis(afterMs));
+            assertThat(disk.finished).isFalse();
+            world.crash(first);
+            int before = disk.present().cardinality();
+            long written = disk.written;
+            assertThat(take(open(), code, disk)).isEqualTo("there");
+            sending.await();
+            assertThat(disk.written - written)
+                    .as("after %s pieces", before)
+                    .isEqualTo(film.bytes.length - ((long) before << 20));
+        }
+        isThere(film, disk);
+    }
+
+    @Test
+    void what_is_wrong_on_the_disk_is_sent_again() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        disk.part(film.listing());
+        film.read(0, disk.bytes, 0, 3 << 20);
+        disk.pieces.set(0, 3);
+        disk.bytes[1 << 20] ^= 1;
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            take(open(), sending.code(), disk);
+            sending.await();
+        }
+        isThere(film, disk);
+        assertThat(disk.written).isEqualTo(film.bytes.length - (2L << 20));
+    }
+
+    @Test
+    void a_file_that_changes_meanwhile_is_not_taken_for_whole() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            film.changed = Optional.of("film.mkv");
+            assertThatThrownBy(() -> take(open(), sending.code(), disk)).hasMessageContaining("changed while");
+            assertThat(disk.finished).isFalse();
+            assertThatThrownBy(sending::await).hasMessageContaining("changed while");
+        }
+    }
+
+    @Test
+    void a_file_that_cannot_be_read_any_more_ends_both_sides() {
+        Film film = new Film();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            film.broken = true;
+            Duration began = world.elapsed();
+            assertThatThrownBy(() -> take(open(), sending.code(), new Disk())).hasMessageContaining("cannot be read");
+            assertThatThrownBy(sending::await).hasMessageContaining("cannot be read");
+            assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(5));
+        }
+    }
+
+    @Test
+    void a_receiver_is_told_that_the_sender_has_given_up() {
+        world.bandwidth(5_000_000, 1 << 20);
+        Disk disk = new Disk();
+        Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
+        Code code = sending.code();
+        world.spawn("the sender's person", () -> {
+            while (disk.written == 0) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            sending.close();
+        });
+        assertThatThrownBy(() -> take(open(), code, disk)).hasMessageContaining("given up");
+        assertThat(disk.present().isEmpty()).isFalse();
+    }
+
+    /** So slow that both sides look for a plain connection while the one of libp2p is still being made. */
+    @ParameterizedTest
+    @ValueSource(longs = {400, 1_200, 1_600})
+    void it_arrives_whichever_way_is_there_first(long latencyMs) {
+        world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs + 50));
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            take(open(), sending.code(), disk);
+            sending.await();
+        }
+        isThere(film, disk);
+        assertThat(disk.written).isEqualTo(film.bytes.length);
+    }
+
+    @Test
+    void the_receiver_sees_who_gives() {
+        try (Sending sending = Transfers.on(open()).send(new Film(), options -> {
+                    set(options);
+                    options.from("laptop");
+                });
+                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
+            assertThat(getting.offered())
+                    .isInstanceOfSatisfying(
+                            Offered.Files.class,
+                            files -> assertThat(files.from()).isEqualTo("laptop"));
+        }
+    }
+
+    @Test
+    void many_receivers_pass_pieces_on_to_each_other() {
+        Film film = new Film();
+        int receivers = 4;
+        // So slow that the first has not gone when the last comes.
+        world.bandwidth(5_000_000, 1 << 20);
+        List<Disk> disks = new ArrayList<>();
+        Peer sender = open();
+        try (Sending sending = Transfers.on(sender).send(film, options -> {
+            set(options);
+            options.receivers(receivers);
+        })) {
+            Code code = sending.code();
+            for (int i = 0; i < receivers; i++) {
+                Disk disk = new Disk();
+                disks.add(disk);
+                Peer peer = open();
+                world.spawn("receiver " + i, () -> take(peer, code, disk));
+            }
+            sending.await();
+        }
+        disks.forEach(disk -> isThere(film, disk));
+        long sent = sender.status().counters().entrySet().stream()
+                .filter(counter -> counter.getKey().endsWith("link-bytes-out"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        assertThat(sent).isBetween((long) film.bytes.length, film.bytes.length * 2L);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.reach.Paths;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two homes that are connected over a relay become direct over UDP: by DCUtR, and through NATs that it does not pass. */
+final class WaysOfHostsTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final RelayLimits LIMITS = RelayLimits.DEFAULT.circuit(CircuitLimit.NONE);
+
+    private final SimulatedWorld world =
+            SimulatedWorld.seeded(5).quic().latency(Duration.ofMillis(25), Duration.ofMillis(25));
+
+    /** Until they were connected directly. */
+    private Duration took = Duration.ZERO;
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer relay(HostProtocol service) {
+        return world.peer(options -> options.srp(false)
+                .listen("/ip4/0.0.0.0/tcp/4001")
+                .listen("/ip4/0.0.0.0/udp/4001/quic-v1")
+                .protocol(service));
+    }
+
+    private Peer home(NatKind nat, Peer relay) {
+        world.nextNat(nat);
+        return world.peer(options -> {
+            options.srp(false).listen("/ip4/0.0.0.0/udp/4001/quic-v1");
+            relay.addresses().forEach(address -> options.bootstrap(address.toString()));
+        });
+    }
+
+    private static Optional<Connection> direct(Peer peer, Peer other) {
+        return peer.connections().stream()
+                .filter(one -> one.remote().equals(other.peerId()) && !one.relayed())
+                .findFirst();
+    }
+
+    /** How they are connected in the end. */
+    private Paths.Way meet(NatKind called, NatKind caller, HostProtocol service) {
+        Peer relay = relay(service);
+        Peer one = home(called, relay);
+        Peer two = home(caller, relay);
+        world.run(Duration.ofSeconds(3));
+        Duration asked = world.elapsed();
+        Connection first = two.connect(List.of(Multiaddr.parse("/p2p/" + one.peerId())), SOON);
+        assertThat(first.relayed()).isTrue();
+        world.runUntil(() -> direct(two, one).isPresent(), SOON);
+        took = world.elapsed().minus(asked);
+        world.run(Duration.ofMillis(200));
+        return Paths.of(two, direct(two, one).orElse(first));
+    }
+
+    @Test
+    void with_a_relay_of_others_hole_punching_alone_brings_them_together() {
+        assertThat(meet(NatKind.PRC, NatKind.PRC, new PlainRelay())).isEqualTo(Paths.Way.PUNCHED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PRC, PRC, PUNCHED", "OPEN, PRC, DIALED", "PRC, OPEN, PUNCHED", "PRCR, CGNEIM, PUNCHED"})
+    void a_relay_that_introduces_them_has_them_meet_at_once(NatKind called, NatKind caller, Paths.Way way) {
+        assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
+        // 50 ms for the relay's word; the model of QUIC takes 150 ms for what QUIC does in 50.
+        assertThat(took).isLessThanOrEqualTo(Duration.ofMillis(200));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PRC, SYM, SPRAYED",
+        "SYM, PRC, SPRAYED",
+        "SYMSEQ, SYMSEQ, SPRAYED",
+        "SYMBLK, SYMBLK, SPRAYED",
+        "SYM, SYM, RELAYED",
+        "PRC, BLOCKED, RELAYED"
+    })
+    void hard_nats_are_passed_where_a_port_can_be_found(NatKind called, NatKind caller, Paths.Way way) {
+        assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
+    }
+}
