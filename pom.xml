@@ -16,6 +16,7 @@
 
   <modules>
     <module>core</module>
+    <module>compute</module>
     <module>protocols</module>
     <module>overlays</module>
     <module>peer</module>
@@ -26,6 +27,7 @@
     <module>trace</module>
     <module>programs</module>
     <module>lab</module>
+    <module>cluster</module>
     <module>testbed</module>
     <module>third-party/picocli</module>
     <module>apps</module>
@@ -42,6 +44,7 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <d3.version>7.9.0</d3.version>
     <echarts.version>5.6.0</echarts.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
     <jackson.version>3.2.4</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -50,12 +53,15 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <picocli.version>4.7.7</picocli.version>
+    <qrcodegen.version>1.8.0</qrcodegen.version>
     <xchart.version>3.8.8</xchart.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <playwright.version>1.62.0</playwright.version>
+    <axe.version>4.11.0</axe.version>
     <jmh.version>1.37</jmh.version>
     <jazzer.version>0.30.0</jazzer.version>
 
@@ -66,7 +72,10 @@
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:LabelledBreakTarget:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidValueSetter:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidThrows:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.args>
     <!-- The launcher builds without tests. Not by maven.test.skip, which leaves the jar of shared tests out as well. -->
     <starling.testCompile.skip>false</starling.testCompile.skip>
+    <chicory.version>1.7.5</chicory.version>
     <surefire.args>-Xmx1g</surefire.args>
+    <!-- Two where tests only compute. Where they wait for real sockets, a second process would make them late. -->
+    <surefire.forks>1</surefire.forks>
   </properties>
 
   <dependencyManagement>
@@ -159,6 +168,36 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.hazelcast</groupId>
+        <artifactId>hazelcast</artifactId>
+        <version>${hazelcast.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-client</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-server-mock</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-compute</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dylibso.chicory</groupId>
+        <artifactId>compiler</artifactId>
+        <version>${chicory.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-testbed</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -192,6 +231,11 @@
         <groupId>dev.starling</groupId>
         <artifactId>starling-picocli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.nayuki</groupId>
+        <artifactId>qrcodegen</artifactId>
+        <version>${qrcodegen.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>
@@ -343,6 +387,7 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>${surefire.args}</argLine>
+          <forkCount>${surefire.forks}</forkCount>
           <!-- The address of a test's page does not take the place of the user's testbed's. -->
           <environmentVariables>
             <XDG_RUNTIME_DIR>${project.build.directory}/runtime</XDG_RUNTIME_DIR>

@@ -11,6 +11,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-compute</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-overlays</artifactId>
     </dependency>
     <dependency>

@@ -26,5 +26,6 @@ module dev.starling.lab {
             dev.starling.testbed.lab.claims.MembershipClaims,
             dev.starling.testbed.lab.claims.SearchClaims,
             dev.starling.testbed.lab.claims.BehaviourClaims,
-            dev.starling.testbed.lab.claims.KademliaClaims;
+            dev.starling.testbed.lab.claims.KademliaClaims,
+            dev.starling.testbed.lab.claims.VolunteerClaims;
 }

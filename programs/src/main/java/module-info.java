@@ -2,19 +2,26 @@
 @SuppressWarnings("module") // the testbed comes after this module
 module dev.starling.programs {
     requires static transitive org.jspecify;
+    requires transitive dev.starling.compute;
     requires transitive dev.starling.overlays;
     requires transitive dev.starling.peer;
 
     exports dev.starling.programs to
+            dev.starling.apps,
             dev.starling.testbed;
+    exports dev.starling.programs.bittorrent;
     exports dev.starling.programs.frames to
             dev.starling.testbed;
     exports dev.starling.programs.gnutella to
+            dev.starling.apps,
             dev.starling.testbed;
+    exports dev.starling.programs.jobs;
     exports dev.starling.programs.napster to
+            dev.starling.apps,
             dev.starling.testbed;
     exports dev.starling.programs.spread to
             dev.starling.testbed;
     exports dev.starling.programs.transfer to
+            dev.starling.apps,
             dev.starling.testbed;
 }

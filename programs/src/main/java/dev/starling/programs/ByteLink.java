@@ -1,10 +1,13 @@
 package dev.starling.programs;
 
+import dev.starling.core.Env;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A plain byte stream with another host, and what is being talked on it: a handshake first, messages afterwards. Sends from
@@ -23,6 +26,9 @@ public final class ByteLink implements LinkHandler {
          */
         void received(ByteLink link, ByteBuffer data);
 
+        /** Most of what was sent has left: there is room for more. */
+        default void room(ByteLink link) {}
+
         /** The other side sends nothing more. */
         default void ended(ByteLink link) {
             link.abort();
@@ -37,12 +43,16 @@ public final class ByteLink implements LinkHandler {
     /** Who reads so slowly that this much waits for it is no neighbour. */
     private static final long UNSENT_MAX = 1 << 20;
 
+    /** Who sends much sends on when no more than this waits. */
+    public static final int ROOM = 256 << 10;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Link link;
     private final AtomicLong unsent = new AtomicLong();
     private Talk talk;
     private ByteBuffer left = NOTHING;
+    private LinkLoop.@Nullable Timer expiry;
     private boolean handedOver;
     private boolean closed;
 
@@ -66,11 +76,34 @@ public final class ByteLink implements LinkHandler {
         return link;
     }
 
+    /** Gives the link up unless another talk begins, or it {@link #stays}, before this has passed. Called on the link's loop. */
+    public void within(Duration patience) {
+        stays();
+        LinkLoop.Timer waiting = loop().timer(this::abort);
+        waiting.at(loop().nowNs() + patience.toNanos());
+        expiry = waiting;
+    }
+
+    /** It is not given up for being silent, as {@link #within} had it. Called on the link's loop. */
+    public void stays() {
+        LinkLoop.Timer waiting = expiry;
+        if (waiting != null) {
+            waiting.at(Env.NEVER);
+            expiry = null;
+        }
+    }
+
     /** Goes on with another talk; what has not been taken yet is for that one. */
     public void become(Talk next) {
+        stays();
         talk = next;
         handedOver = true;
         next.begin(this);
+    }
+
+    /** How many bytes have not left yet. */
+    public long unsent() {
+        return unsent.get();
     }
 
     /** Sends bytes, which the caller does not change afterwards; from any thread. */
@@ -133,7 +166,10 @@ public final class ByteLink implements LinkHandler {
 
     @Override
     public void sent(int bytes) {
-        unsent.addAndGet(-bytes);
+        long left = unsent.addAndGet(-bytes);
+        if (left <= ROOM && left + bytes > ROOM && !closed) {
+            talk.room(this);
+        }
     }
 
     @Override
@@ -144,6 +180,7 @@ public final class ByteLink implements LinkHandler {
     @Override
     public void closed(String code, String reason) {
         closed = true;
+        stays();
         talk.closed(this);
     }
 }

@@ -45,6 +45,11 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
         machine = new KadMachine(self.id(), config, Validators.DEFAULT, address -> true, ip -> true);
     }
 
+    /** Lives through what was before the crowd began. */
+    void live(Past past, KadPeer self, long fromNs, long untilNs) {
+        past.live(machine, self, fromNs, untilNs);
+    }
+
     @Override
     public long deadlineNs() {
         return open.isEmpty()
@@ -138,7 +143,7 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
             case KadOutput.NoAnswer(long token, boolean refused) ->
                 env.out(new OverlayOutput.Send<>(asker.peer, new KadFrame.NoAnswer(asker.number, refused)));
             case KadOutput.Tell tell -> env.out(new OverlayOutput.Notify<>(tell));
-            case KadOutput.Count count -> {}
+            case KadOutput.Keep _, KadOutput.Count _ -> {}
         }
     }
 }

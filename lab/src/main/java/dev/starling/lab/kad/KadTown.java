@@ -21,8 +21,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A Kademlia network in a crowd. Members are there from the beginning, but take part only once they have joined. */
 public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
@@ -40,7 +43,11 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
 
     private final KadPeer[] peers;
     private final Map<PeerId, Integer> numbers = new HashMap<>();
+    /** Null where somebody has left. */
+    private final @Nullable KadMember[] members;
+
     private final Crowd<KadFrame, KadInput, KadOutput.Tell> crowd;
+    private final KadConfig config;
     private final SplittableRandom random;
     /** Those that have joined and live. */
     private final List<Integer> there = new ArrayList<>();
@@ -67,12 +74,12 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         }
         joined = new int[peers.length];
         List<KadPeer> gang = List.of(peers).subList(members, peers.length);
-        crowd = new Crowd<>(
-                seeds,
-                peers.length,
-                LINKS,
-                i -> new KadMember(peers[i], numbers, peers, config, i < members ? List.of() : gang),
-                this);
+        this.config = config;
+        this.members = new KadMember[peers.length];
+        for (int i = 0; i < peers.length; i++) {
+            this.members[i] = new KadMember(peers[i], numbers, peers, config, i < members ? List.of() : gang);
+        }
+        crowd = new Crowd<>(seeds, peers.length, LINKS, i -> this.members[i], this);
     }
 
     /** A peer id of which nobody has the key. */
@@ -86,6 +93,24 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
 
     public KadPeer peer(int number) {
         return peers[number];
+    }
+
+    /**
+     * So many are there as if they had been for a while, up to now: each has come to know others at a moment of its own, and looked after its
+     * table since then. Nothing else may have happened before.
+     */
+    public void begin(int count, int ticks) {
+        runTo(ticks);
+        long untilNs = crowd.tick() * Crowd.TICK_NS;
+        Past past = new Past(random.nextLong(), List.of(peers).subList(0, count), config);
+        IntStream.range(0, count).parallel().forEach(i -> {
+            joined[i] = (int) ((long) ticks * i / count);
+            Objects.requireNonNull(members[i]).live(past, peers[i], joined[i] * Crowd.TICK_NS, untilNs);
+        });
+        for (int i = 0; i < count; i++) {
+            crowd.command(i, new KadInput.Reached(peers[i].addresses()));
+            there.add(i);
+        }
     }
 
     /** The next that has not joined does so, by somebody who is there. */
@@ -121,7 +146,9 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     /** Somebody leaves without a word. */
     public void kill(int peer) {
         crowd.kill(peer);
+        members[peer] = null;
         there.removeIf(one -> one == peer);
+        wanted.values().removeIf(wish -> wish.peer == peer);
     }
 
     public int members() {
@@ -148,6 +175,11 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         crowd.command(peer, new KadInput.Begin(quest, wish));
     }
 
+    /** Whether nobody waits for anything. */
+    public boolean isContent() {
+        return wanted.isEmpty();
+    }
+
     /** What has come of wishes since the last call. Those of members that have died are not among them. */
     public List<Outcome> outcomes() {
         List<Outcome> now = List.copyOf(outcomes);
@@ -157,11 +189,17 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
 
     /** The members that are there and closest to a key. */
     public List<KadPeer> closest(KadKey key, int count) {
-        return there.stream()
-                .map(i -> peers[i])
-                .sorted(Comparator.comparing(KadPeer::key, key::compareDistance))
-                .limit(count)
-                .toList();
+        TreeSet<KadPeer> closest = new TreeSet<>(Comparator.comparing(KadPeer::key, key::compareDistance));
+        for (int i : there) {
+            if (closest.size() < count
+                    || key.compareDistance(peers[i].key(), closest.last().key()) < 0) {
+                closest.add(peers[i]);
+            }
+            if (closest.size() > count) {
+                closest.pollLast();
+            }
+        }
+        return List.copyOf(closest);
     }
 
     /** So many join one after another, evenly over a while. */

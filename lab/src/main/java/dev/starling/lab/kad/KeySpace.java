@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 /**
  * A million members whose routing tables are not stored but drawn when they are asked: of those at each distance, a member knows as many as
@@ -22,10 +23,15 @@ public final class KeySpace {
 
     /** @param bucket how many members of a distance each knows */
     public KeySpace(SplittableRandom random, int peers, int bucket) {
+        this(random.nextLong(), random.longs(peers), bucket);
+    }
+
+    /** Members at these places. */
+    KeySpace(long seed, LongStream places, int bucket) {
         this.bucket = bucket;
-        seed = random.nextLong();
-        keys = random.longs(peers).map(key -> key ^ Long.MIN_VALUE).sorted().toArray();
-        for (int i = 0; i < peers; i++) {
+        this.seed = seed;
+        keys = places.map(key -> key ^ Long.MIN_VALUE).sorted().toArray();
+        for (int i = 0; i < keys.length; i++) {
             keys[i] ^= Long.MIN_VALUE;
         }
     }
@@ -36,6 +42,11 @@ public final class KeySpace {
 
     public KadKey key(int peer) {
         return new KadKey(keys[peer], 0, 0, 0);
+    }
+
+    /** The peer with this key. */
+    int place(KadKey key) {
+        return from(key.first());
     }
 
     /** The first peer whose key is not below this. */
@@ -81,6 +92,15 @@ public final class KeySpace {
         }
         known.sort(Comparator.comparing(this::key, target::compareDistance));
         return known.subList(0, Math.min(count, known.size()));
+    }
+
+    /** All that a peer knows, those far away first. */
+    List<Integer> known(int peer) {
+        List<Integer> known = new ArrayList<>();
+        for (int bits = 0; bits < BITS && range(keys[peer], bits)[1] - range(keys[peer], bits)[0] > 1; bits++) {
+            addBucket(peer, bits, known);
+        }
+        return known;
     }
 
     /** Those that a peer knows among all who have so many leading bits in common with it and no more. */

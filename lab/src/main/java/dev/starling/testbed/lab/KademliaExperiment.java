@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 
 /**
  * A Kademlia network whose members come and go: some leave without a word, and as many others join by somebody who is there. Meanwhile
- * random members, who were there a minute before, look for others, and for what others provide.
+ * random members, who were there a minute before, look for others, and for what others provide. In the beginning members know each other as
+ * after twenty minutes in which nobody has left.
  *
  * <ul>
  *   <li>{@code found}: the share of searches for a member, who is there and was a minute before, that tell its address;
@@ -34,8 +35,9 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
     private static final int SECOND = 1000;
     private static final int MINUTE = 60 * SECOND;
     private static final int HOUR = 60 * MINUTE;
-    private static final int JOINING = 10 * MINUTE;
-    private static final int SETTLING = 5 * MINUTE;
+    /** After that long each part of a member's table has been looked after. */
+    private static final int BEFORE = 20 * MINUTE;
+
     /** Long enough for the slowest search. */
     private static final int LAST = 2 * MINUTE;
 
@@ -51,8 +53,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         int length = minutes * MINUTE;
         int leaving = (int) Math.round(peers * churn * length / HOUR);
         KadTown town = new KadTown(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
-        town.settle(0, peers, JOINING);
-        town.runTo(town.tick() + SETTLING);
+        town.begin(peers, BEFORE);
         Tally tally = new Tally(town, new SplittableRandom(seed));
         int begin = town.tick();
         long messages = town.messages();
@@ -71,8 +72,10 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             tally.take();
         }
         double rate = (town.messages() - messages) / (minutes * 60.0) / peers;
-        town.runTo(town.tick() + LAST);
-        tally.take();
+        for (int end = town.tick() + LAST; town.tick() < end && !town.isContent(); ) {
+            town.runTo(town.tick() + SECOND);
+            tally.take();
+        }
         return tally.put(new Outcome(seed)).with("messages", rate);
     }
 

@@ -2,7 +2,15 @@ package dev.starling.testbed.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.starling.core.Bytes;
+import dev.starling.kad.KadConfig;
+import dev.starling.kad.KadNews;
+import dev.starling.kad.KadWish;
+import dev.starling.kad.wire.KadKey;
+import dev.starling.lab.kad.KadTown;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Kademlia's members in a crowd. */
@@ -16,13 +24,42 @@ final class KademliaExperimentsTest {
     }
 
     @Test
-    void members_are_found_while_others_come_and_go_and_a_seed_repeats_it() {
+    void members_are_found_lengthothers_come_and_go_and_a_seed_repeats_it() {
         KademliaExperiment experiment = new KademliaExperiment(80, 2, 5, 60);
         Outcome outcome = experiment.run(1);
         assertThat(outcome.number("found")).isGreaterThanOrEqualTo(0.98);
         assertThat(outcome.number("provided")).isGreaterThanOrEqualTo(0.98);
         assertThat(outcome.number("closest")).isGreaterThan(0.9);
         assertThat(experiment.run(1)).isEqualTo(outcome);
+    }
+
+    @Test
+    void a_network_begins_as_if_its_members_had_joined_and_been_there_for_a_while() {
+        int members = 150;
+        int length = 20 * 60_000;
+        KadTown grown = new KadTown(1, members, List.of(), KadConfig.DEFAULT);
+        grown.settle(0, members, length);
+        KadTown begun = new KadTown(1, members, List.of(), KadConfig.DEFAULT);
+        begun.begin(members, length);
+        assertThat(begun.tick()).isEqualTo(grown.tick());
+        assertThat(begun.messages()).isZero();
+        assertThat(messages(begun, length)).isCloseTo(messages(grown, length), withinPercentage(15));
+
+        KadKey key = KadKey.of(Bytes.utf8("anything"));
+        begun.want(0, new KadWish.Closest(Bytes.utf8("anything")));
+        begun.runTo(begun.tick() + 10_000);
+        assertThat(begun.outcomes())
+                .singleElement()
+                .satisfies(outcome -> assertThat(outcome.news())
+                        .isInstanceOfSatisfying(
+                                KadNews.Done.class,
+                                done -> assertThat(done.peers()).isEqualTo(begun.closest(key, 20))));
+    }
+
+    private static long messages(KadTown town, int ticks) {
+        long before = town.messages();
+        town.runTo(town.tick() + ticks);
+        return town.messages() - before;
     }
 
     @Test

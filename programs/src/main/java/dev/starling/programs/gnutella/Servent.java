@@ -3,6 +3,7 @@ package dev.starling.programs.gnutella;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
@@ -17,6 +18,8 @@ import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
 import dev.starling.gnutella.handshake.Agreed;
+import dev.starling.gnutella.handshake.DeflatedMessages;
+import dev.starling.gnutella.handshake.HandshakeMachine;
 import dev.starling.gnutella.handshake.Standing;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
@@ -26,6 +29,7 @@ import dev.starling.programs.MachineRun;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
+import dev.starling.programs.transfer.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +51,44 @@ public final class Servent implements AutoCloseable {
     /** What it tells. */
     public interface Watch {
         void hit(Servent servent, GnutellaMessage.QueryHit hit);
+
+        /** Somebody is a neighbour now: the next search reaches it. */
+        default void met(Contact neighbour) {}
+
+        /** Somebody is no longer. */
+        default void lost(Contact neighbour) {}
+
+        /** Somebody whom it has tried is not there, or does not want it. */
+        default void refused(Endpoint other, String why) {}
+    }
+
+    /**
+     * A neighbour.
+     *
+     * @param address where its connection comes from, or where it was reached
+     * @param program what it calls itself
+     * @param deflated whether what it gets is compressed
+     */
+    public record Contact(Endpoint address, Role role, String program, boolean deflated) {}
+
+    /**
+     * How it behaves towards others.
+     *
+     * @param listen where it takes connections
+     * @param modern whether links are compressed where the other side can, and ultrapeers have many neighbours and ask them in turn
+     * @param nearby whether strangers may name private addresses; else only while all neighbours have such ones
+     * @param firewalled whether it says that nobody can connect to it
+     * @param pause before it tries others, where somebody was not there
+     */
+    public record Manners(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
+        private boolean isEverywhere() {
+            return listen.endpoint().map(at -> at.ip().isAny()).orElse(false);
+        }
+
+        /** As programs of protocol 0.4, among friends. */
+        static Manners plain(String listenHost) {
+            return new Manners(Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), false, true, false, Duration.ZERO);
+        }
     }
 
     /**
@@ -57,6 +99,9 @@ public final class Servent implements AutoCloseable {
      * @param leavesMax takes no more
      */
     record Degree(int wanted, int equalsMax, int leavesMax) {
+        /** What today's programs expect of an ultrapeer. */
+        static final Degree MODERN = new Degree(6, 32, 100);
+
         static Degree of(Role role) {
             return switch (role) {
                 case SERVENT -> new Degree(3, 10, 0);
@@ -74,6 +119,11 @@ public final class Servent implements AutoCloseable {
     public final LinkDriver links;
     private final Degree degree;
     private final Endpoint address;
+    private final Manners manners;
+    private final Calls calls;
+    /** What others are told: they know it better where it listens at all addresses. */
+    private volatile Endpoint told;
+
     private final OwnFiles files;
     private final Traffic traffic;
     private final Watch watch;
@@ -85,11 +135,22 @@ public final class Servent implements AutoCloseable {
     /** The connections that passed the handshake, by the numbers that the machine knows them by. */
     private final Map<Integer, Neighbour> neighbours = new TreeMap<>();
 
+    /** How many of them the machine has been told of. */
+    private int met;
+
     private int dialing;
     private int nextLink;
-    private boolean closed;
+    private volatile boolean closed;
 
-    private record Neighbour(ByteLink link, Role role, Optional<Endpoint> dialed) {}
+    private record Neighbour(
+            ByteLink link,
+            Contact contact,
+            Optional<Endpoint> dialed,
+            @Nullable DeflatedMessages deflated) {
+        Role role() {
+            return contact.role();
+        }
+    }
 
     /**
      * A servent that listens and knows nobody.
@@ -109,23 +170,41 @@ public final class Servent implements AutoCloseable {
             Traffic traffic,
             Supplier<List<Endpoint>> bootstrap,
             Watch watch) {
+        this(world, number, role, Manners.plain(listenHost), library, files, random, traffic, bootstrap, watch);
+    }
+
+    /** The same with manners of its own. */
+    public Servent(
+            World world,
+            int number,
+            Role role,
+            Manners manners,
+            Library library,
+            OwnFiles files,
+            SplittableRandom random,
+            Traffic traffic,
+            Supplier<List<Endpoint>> bootstrap,
+            Watch watch) {
+        this.manners = manners;
         this.number = number;
         this.role = role;
         this.traffic = traffic;
         this.watch = watch;
-        degree = Degree.of(role);
+        degree = manners.modern && role == Role.ULTRAPEER ? Degree.MODERN : Degree.of(role);
         this.files = files;
         links = world.links();
         again = links.home().timer(this::seek);
         address = links.listen(
-                        Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"),
-                        link -> ByteLink.begin(link, ServentLink.taken(new Own(Optional.empty()))))
+                        manners.listen, link -> ByteLink.begin(link, ServentLink.taken(new Own(Optional.empty()))))
                 .addresses()
                 .getFirst()
                 .endpoint()
                 .orElseThrow();
+        told = address;
         hosts = new HostCache(address, bootstrap);
-        GnutellaMachine machine = new GnutellaMachine(config(role), Guid.random(random), address, library);
+        Guid self = Guid.random(random);
+        calls = new Calls(links, self, files, this::mayConnect);
+        GnutellaMachine machine = new GnutellaMachine(config(role), self, new Self(), library);
         run = new MachineRun<>(world, counted(machine), new OverlayInput.Tick<>(), random, this::perform);
         run.start("servent " + number);
     }
@@ -162,8 +241,64 @@ public final class Servent implements AutoCloseable {
         return address;
     }
 
+    /** Those it is connected with. */
+    public synchronized List<Contact> neighbours() {
+        return neighbours.values().stream().map(Neighbour::contact).toList();
+    }
+
+    /** Where others are told to connect to. */
+    public Endpoint told() {
+        return told;
+    }
+
+    /** How to get a file that was found. */
+    public Way way(GnutellaMessage.QueryHit hit, long index) {
+        return calls.way(
+                hit,
+                wanted -> run.give(new OverlayInput.Command<>(
+                        new GnutellaCommand.AskPush(Guid.random(new SplittableRandom()), hit.servent(), wanted, told))),
+                index);
+    }
+
+    /** Whether a stranger's word is enough to connect there. */
+    private boolean mayConnect(Endpoint other) {
+        IpAddress ip = other.ip();
+        if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(told)) {
+            return false;
+        }
+        return manners.nearby || !isNear(ip) || isNearby();
+    }
+
+    private static boolean isNear(IpAddress ip) {
+        return ip.isPrivate() || ip.isLoopback();
+    }
+
+    private synchronized boolean isNearby() {
+        return !neighbours.isEmpty()
+                && neighbours.values().stream()
+                        .allMatch(one -> isNear(one.contact().address().ip()));
+    }
+
+    private final class Self implements GnutellaMachine.Self {
+        @Override
+        public Endpoint address() {
+            return told;
+        }
+
+        @Override
+        public boolean firewalled() {
+            return manners.firewalled;
+        }
+
+        @Override
+        public boolean asksInTurn() {
+            return manners.modern;
+        }
+    }
+
+    /** How many neighbours a search reaches. */
     public synchronized int degree() {
-        return neighbours.size();
+        return met;
     }
 
     /** The servents that it has made its connections to; the others have made theirs to it. */
@@ -178,8 +313,14 @@ public final class Servent implements AutoCloseable {
         links.home().execute(this::seek);
     }
 
+    /** @throws IllegalArgumentException for more text than a query may have */
     public void search(Guid guid, String text) {
-        run.give(new OverlayInput.Command<>(new GnutellaCommand.Search(guid, Bytes.utf8(text))));
+        Bytes words = Bytes.utf8(text);
+        if (words.length() > GnutellaCodec.QUERY_TEXT_BYTES_MAX) {
+            throw new IllegalArgumentException("a query has up to " + GnutellaCodec.QUERY_TEXT_BYTES_MAX
+                    + " bytes of text, not " + words.length());
+        }
+        run.give(new OverlayInput.Command<>(new GnutellaCommand.Search(guid, words)));
     }
 
     private void seek() {
@@ -198,23 +339,31 @@ public final class Servent implements AutoCloseable {
         for (Endpoint other : chosen) {
             links.dial(
                     Multiaddr.of(other, "tcp"),
-                    link -> ByteLink.begin(link, ServentLink.made(new Own(Optional.of(other)))),
-                    (code, reason) -> over(other));
+                    link -> ByteLink.begin(link, ServentLink.made(new Own(Optional.of(other)), link.remoteAddress())),
+                    (code, reason) -> over(other, reason));
         }
     }
 
     /** An attempt came to nothing, or a connection is gone. */
-    private void over(Endpoint other) {
+    private void over(Endpoint other, String why) {
         synchronized (this) {
             dialing--;
             hosts.left(other);
         }
-        links.home().execute(this::seek);
+        watch.refused(other, why);
+        links.home().execute(() -> {
+            if (manners.pause.isZero()) {
+                seek();
+            } else {
+                again.at(links.home().nowNs() + manners.pause.toNanos());
+            }
+        });
     }
 
     /** One connection's view of its owner. */
     private final class Own implements ServentLink.Owner {
         private final Optional<Endpoint> dialed;
+        private String refusal = "it closed the connection";
 
         Own(Optional<Endpoint> dialed) {
             this.dialed = dialed;
@@ -230,7 +379,7 @@ public final class Servent implements AutoCloseable {
                 // down.
                 return new Standing(
                         role,
-                        address,
+                        told,
                         Math.max(leaves, degree.leavesMax() / 2),
                         degree.leavesMax(),
                         neighbours.size() - leaves,
@@ -240,11 +389,46 @@ public final class Servent implements AutoCloseable {
         }
 
         @Override
-        public int agreed(ByteLink link, Agreed agreed) {
+        public HandshakeMachine.Manners manners(Optional<IpAddress> remote) {
+            return manners.modern ? new HandshakeMachine.Manners(true, true, remote) : HandshakeMachine.Manners.PLAIN;
+        }
+
+        @Override
+        public void refused(String why, List<Endpoint> tries) {
+            refusal = why;
+            synchronized (Servent.this) {
+                tries.stream().filter(Servent.this::mayConnect).forEach(hosts::add);
+            }
+        }
+
+        @Override
+        public ByteLink.@Nullable Talk called(String words) {
+            return calls.called(words);
+        }
+
+        /** Who listens everywhere learns where that is from those whom it has chosen itself. */
+        private void learn(ByteLink link, Agreed agreed) {
+            if (dialed.isPresent() && manners.isEverywhere()) {
+                Optional<IpAddress> seen = agreed.head()
+                        .value("Remote-IP")
+                        .flatMap(Servent::ip)
+                        .or(() -> link.link().localAddress().endpoint().map(Endpoint::ip));
+                seen.ifPresent(ip -> told = new Endpoint(ip, address.port()));
+            }
+        }
+
+        @Override
+        public int agreed(ByteLink link, Agreed agreed, String program, @Nullable DeflatedMessages deflated) {
+            learn(link, agreed);
+            Contact contact = new Contact(
+                    dialed.or(() -> link.link().remoteAddress().endpoint()).orElse(address),
+                    agreed.other(),
+                    program,
+                    deflated != null);
             int made;
             synchronized (Servent.this) {
                 made = nextLink++;
-                neighbours.put(made, new Neighbour(link, agreed.other(), dialed));
+                neighbours.put(made, new Neighbour(link, contact, dialed, deflated));
                 if (dialed.isPresent()) {
                     dialing--;
                 }
@@ -258,6 +442,10 @@ public final class Servent implements AutoCloseable {
                 run.give(new OverlayInput.Command<>(
                         new GnutellaCommand.Discover(Guid.random(link.loop().random()), DISCOVER_TTL)));
             }
+            synchronized (Servent.this) {
+                met++;
+            }
+            watch.met(contact);
             return made;
         }
 
@@ -269,14 +457,19 @@ public final class Servent implements AutoCloseable {
         @Override
         public void gone(ByteLink link, Optional<Integer> from) {
             if (from.isPresent()) {
+                Neighbour gone;
                 synchronized (Servent.this) {
-                    neighbours.remove(from.get());
+                    gone = neighbours.remove(from.get());
+                    met--;
                     dialed.ifPresent(hosts::left);
+                }
+                if (gone != null && !closed) {
+                    watch.lost(gone.contact());
                 }
                 run.give(new OverlayInput.LinkDown<>(from.get()));
                 links.home().execute(Servent.this::seek);
             } else {
-                dialed.ifPresent(Servent.this::over);
+                dialed.ifPresent(other -> over(other, refusal));
             }
         }
 
@@ -293,7 +486,14 @@ public final class Servent implements AutoCloseable {
                 if (to != null) {
                     byte[] bytes = GnutellaCodec.encode(send.message()).shared();
                     traffic.sent(bytes.length);
-                    to.link().send(bytes);
+                    DeflatedMessages deflated = to.deflated();
+                    if (deflated == null) {
+                        to.link().send(bytes);
+                    } else {
+                        synchronized (deflated) {
+                            to.link().send(deflated.deflate(bytes));
+                        }
+                    }
                 }
             }
             case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> told -> told(told.event());
@@ -308,8 +508,10 @@ public final class Servent implements AutoCloseable {
         switch (event) {
             case GnutellaEvent.Hit e -> watch.hit(this, e.hit());
             case GnutellaEvent.PeerFound e -> {
-                synchronized (this) {
-                    hosts.add(e.address());
+                if (mayConnect(e.address())) {
+                    synchronized (this) {
+                        hosts.add(e.address());
+                    }
                 }
             }
             case GnutellaEvent.Broken e -> {
@@ -319,8 +521,15 @@ public final class Servent implements AutoCloseable {
                 }
             }
             case GnutellaEvent.Asked e -> {}
-            // Nobody here is behind a NAT: nobody is asked to push.
-            case GnutellaEvent.PushAsked e -> {}
+            case GnutellaEvent.PushAsked e -> calls.asked(e.index(), e.address());
+        }
+    }
+
+    private static Optional<IpAddress> ip(String text) {
+        try {
+            return Optional.of(IpAddress.parse(text.strip()));
+        } catch (IllegalArgumentException noAddress) {
+            return Optional.empty();
         }
     }
 

@@ -1,11 +1,15 @@
 package dev.starling.programs.gnutella;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.gnutella.GnutellaCodec;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.handshake.Agreed;
+import dev.starling.gnutella.handshake.DeflatedMessages;
 import dev.starling.gnutella.handshake.HandshakeMachine;
 import dev.starling.gnutella.handshake.Standing;
 import dev.starling.peer.link.LinkLoop;
@@ -15,6 +19,7 @@ import dev.starling.programs.transfer.Downloads;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +30,22 @@ final class ServentLink {
         /** What the owner is just now. */
         Standing standing();
 
-        /** The handshake is done: messages may be sent, and come. Returns the link's number. */
-        int agreed(ByteLink link, Agreed agreed);
+        /** What the handshake offers beside that. */
+        HandshakeMachine.Manners manners(Optional<IpAddress> remote);
+
+        /**
+         * The handshake is done: messages may be sent, and come. Returns the link's number.
+         *
+         * @param program what the other side calls itself
+         * @param deflated compresses what is sent; null where nothing is to be
+         */
+        int agreed(ByteLink link, Agreed agreed, String program, @Nullable DeflatedMessages deflated);
+
+        /** There will be no handshake. */
+        void refused(String why, List<Endpoint> tries);
+
+        /** Somebody has connected because it was asked to, and says so; null where it was not. */
+        ByteLink.@Nullable Talk called(String words);
 
         void received(int number, GnutellaMessage message);
 
@@ -45,12 +64,17 @@ final class ServentLink {
     }
 
     /** On a connection that was made. */
-    static ByteLink.Talk made(Owner owner) {
-        return new Handshake(owner, true);
+    static ByteLink.Talk made(Owner owner, Multiaddr remote) {
+        return new Handshake(owner, true, remote);
     }
 
     private record FirstBytes(Owner owner) implements ByteLink.Talk {
         private static final int ENOUGH = 4;
+
+        @Override
+        public void begin(ByteLink link) {
+            link.within(HandshakeMachine.TIMEOUT);
+        }
 
         @Override
         public void received(ByteLink link, ByteBuffer data) {
@@ -60,8 +84,47 @@ final class ServentLink {
             byte[] first = new byte[ENOUGH];
             data.get(data.position(), first);
             String word = new String(first, StandardCharsets.ISO_8859_1);
-            boolean http = word.equals("GET ") || word.equals("HEAD");
-            link.become(http ? owner.upload() : new Handshake(owner, false));
+            link.become(
+                    switch (word) {
+                        case "GET ", "HEAD" -> owner.upload();
+                        case "GIV " -> new Called(owner);
+                        default -> new Handshake(owner, false, link.link().remoteAddress());
+                    });
+        }
+
+        @Override
+        public void closed(ByteLink link) {
+            owner.gone(link, Optional.empty());
+        }
+    }
+
+    /** {@code GIV INDEX:SERVENT/NAME} and an empty line; the requests of who has asked for it follow. */
+    private record Called(Owner owner) implements ByteLink.Talk {
+        private static final int WORDS_MAX = 1_024;
+
+        @Override
+        public void begin(ByteLink link) {
+            link.within(HandshakeMachine.TIMEOUT);
+        }
+
+        @Override
+        public void received(ByteLink link, ByteBuffer data) {
+            for (int at = data.position() + 1; at < data.limit(); at++) {
+                if (data.get(at) == '\n' && data.get(at - 1) == '\n') {
+                    byte[] words = new byte[at - 1 - data.position()];
+                    data.get(words).position(at + 1);
+                    ByteLink.Talk next = owner.called(new String(words, StandardCharsets.UTF_8));
+                    if (next == null) {
+                        link.abort();
+                    } else {
+                        link.become(next);
+                    }
+                    return;
+                }
+            }
+            if (data.remaining() > WORDS_MAX) {
+                throw new IllegalArgumentException("more than " + WORDS_MAX + " bytes behind GIV");
+            }
         }
 
         @Override
@@ -78,9 +141,13 @@ final class ServentLink {
         private LinkLoop.@Nullable Timer timer;
         private boolean failed;
 
-        Handshake(Owner owner, boolean initiator) {
+        Handshake(Owner owner, boolean initiator, Multiaddr remote) {
             this.owner = owner;
-            machine = new HandshakeMachine(initiator, owner.standing(), Downloads.USER_AGENT);
+            machine = new HandshakeMachine(
+                    initiator,
+                    owner.standing(),
+                    Downloads.USER_AGENT,
+                    owner.manners(remote.endpoint().map(Endpoint::ip)));
         }
 
         @Override
@@ -115,6 +182,14 @@ final class ServentLink {
             }
         }
 
+        private ByteLink.Talk agreed(ByteLink link, Agreed agreed) {
+            @Nullable
+            DeflatedMessages stream =
+                    machine.sendsDeflated() || machine.receivesDeflated() ? new DeflatedMessages() : null;
+            int number = owner.agreed(link, agreed, machine.program(), machine.sendsDeflated() ? stream : null);
+            return new Messages(owner, number, stream, machine.receivesDeflated());
+        }
+
         private void perform(ByteLink link, LayerOutput<Agreed> output) {
             switch (output) {
                 case LayerOutput.Down<Agreed> o -> {
@@ -122,22 +197,29 @@ final class ServentLink {
                     o.data().get(bytes);
                     link.send(bytes);
                 }
-                case LayerOutput.Ready<Agreed> o -> link.become(new Messages(owner, owner.agreed(link, o.result())));
+                case LayerOutput.Ready<Agreed> o -> link.become(agreed(link, o.result()));
                 // Messages behind the handshake are still in the buffer, and the next talk's.
                 case LayerOutput.Up<Agreed> o -> {}
                 case LayerOutput.End<Agreed> o -> {}
                 case LayerOutput.Fail<Agreed> o -> {
                     // After the refusal, which the other side has some time to read.
                     failed = true;
+                    owner.refused(o.reason(), machine.tries());
                     link.finish();
                 }
             }
         }
     }
 
-    private record Messages(Owner owner, int number) implements ByteLink.Talk {
+    /** @param stream null where nothing is compressed */
+    private record Messages(
+            Owner owner, int number, @Nullable DeflatedMessages stream, boolean inflates) implements ByteLink.Talk {
         @Override
         public void received(ByteLink link, ByteBuffer data) {
+            if (stream != null && inflates) {
+                stream.inflate(data, message -> owner.received(number, message));
+                return;
+            }
             for (GnutellaMessage next = GnutellaCodec.read(data); next != null; next = GnutellaCodec.read(data)) {
                 owner.received(number, next);
             }
@@ -145,6 +227,11 @@ final class ServentLink {
 
         @Override
         public void closed(ByteLink link) {
+            if (stream != null) {
+                synchronized (stream) {
+                    stream.close();
+                }
+            }
             owner.gone(link, Optional.of(number));
         }
     }

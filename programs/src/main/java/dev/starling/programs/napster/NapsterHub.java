@@ -17,6 +17,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRun;
 import dev.starling.programs.Traffic;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The Napster server on a host of its own. */
 public final class NapsterHub implements AutoCloseable {
     private static final IpAddress NOWHERE = IpAddress.parse("0.0.0.0");
+
+    /** Who has not logged in by then does not keep a connection. */
+    private static final Duration LOGIN = Duration.ofSeconds(30);
 
     private final LinkDriver links;
     private final Endpoint address;
@@ -35,12 +39,17 @@ public final class NapsterHub implements AutoCloseable {
             run;
 
     public NapsterHub(World world, String listenHost, SplittableRandom random, Traffic traffic) {
+        this(world, Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), random, traffic);
+    }
+
+    /** The same at a port of its own. */
+    public NapsterHub(World world, Multiaddr listen, SplittableRandom random, Traffic traffic) {
         this.traffic = traffic;
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
         run = new MachineRun<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
         run.start("napster server");
         links = world.links();
-        address = links.listen(Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), this::taken)
+        address = links.listen(listen, this::taken)
                 .addresses()
                 .getFirst()
                 .endpoint()
@@ -59,6 +68,7 @@ public final class NapsterHub implements AutoCloseable {
                     run.give(new OverlayInput.LinkDown<>(number));
                 }));
         clients.put(number, made);
+        made.within(LOGIN);
         return made;
     }
 
@@ -74,9 +84,13 @@ public final class NapsterHub implements AutoCloseable {
         if (output instanceof OverlayOutput.Send<NapsterMessage, NapsterEvent> send) {
             ByteLink to = clients.get(send.to());
             if (to != null) {
-                byte[] bytes = NapsterCodec.encode(send.message()).shared();
-                traffic.sent(bytes.length);
-                to.send(bytes);
+                if (send.message() instanceof NapsterMessage.LoginAccepted) {
+                    to.loop().execute(to::stays);
+                }
+                NapsterCodec.answer(send.message()).ifPresent(bytes -> {
+                    traffic.sent(bytes.length());
+                    to.send(bytes.shared());
+                });
             }
         }
     }

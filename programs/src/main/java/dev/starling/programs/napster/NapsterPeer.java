@@ -15,7 +15,7 @@ import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRun;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.transfer.OwnFiles;
-import dev.starling.programs.transfer.UploadTalk;
+import dev.starling.programs.transfer.Way;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,13 +36,34 @@ public final class NapsterPeer implements AutoCloseable {
 
         /** The uploader agreed to a download. */
         void accepted(NapsterPeer peer, NapsterMessage.DownloadAccepted where);
+
+        /** The server has let it in. */
+        default void loggedIn(NapsterPeer peer) {}
+
+        /** The server is gone, or was not there. */
+        default void alone(NapsterPeer peer, String why) {}
+
+        /** A login, a search or a download came to nothing. */
+        default void failed(NapsterPeer peer, String what, String why) {}
     }
+
+    /**
+     * Who it is.
+     *
+     * @param nick without blanks
+     * @param listen where others fetch its files
+     * @param firewalled whether nobody can connect there: it connects to those who want its files
+     * @param nearby whether it does so at private addresses, too, that the server names
+     */
+    public record Self(String nick, Multiaddr listen, boolean firewalled, boolean nearby) {}
 
     public final int number;
     public final LinkDriver links;
     private final Endpoint server;
+    private final Self self;
     private final List<NapsterMessage.Tune> tunes;
     private final int port;
+    private final NapsterCalls calls;
     private final Traffic traffic;
     private final Watch watch;
     private final AtomicReference<@Nullable ByteLink> up = new AtomicReference<>();
@@ -66,15 +87,38 @@ public final class NapsterPeer implements AutoCloseable {
             SplittableRandom random,
             Traffic traffic,
             Watch watch) {
+        this(
+                world,
+                number,
+                new Self(nick(number), Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), false, true),
+                server,
+                tunes,
+                files,
+                random,
+                traffic,
+                watch);
+    }
+
+    /** The same by its own name. */
+    public NapsterPeer(
+            World world,
+            int number,
+            Self self,
+            Endpoint server,
+            List<NapsterMessage.Tune> tunes,
+            OwnFiles files,
+            SplittableRandom random,
+            Traffic traffic,
+            Watch watch) {
+        this.self = self;
         this.number = number;
         this.server = server;
         this.traffic = traffic;
         this.watch = watch;
         this.tunes = List.copyOf(tunes);
         links = world.links();
-        port = links.listen(
-                        Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"),
-                        link -> ByteLink.begin(link, UploadTalk.napster(files)))
+        calls = new NapsterCalls(links, self, server, files, this::say);
+        port = links.listen(self.listen, link -> ByteLink.begin(link, calls.taken()))
                 .addresses()
                 .getFirst()
                 .endpoint()
@@ -88,6 +132,15 @@ public final class NapsterPeer implements AutoCloseable {
         return "peer" + number;
     }
 
+    public String nick() {
+        return self.nick;
+    }
+
+    /** How to get a file that was found at somebody. */
+    public Way way(String nick, String file, long bytes) {
+        return calls.way(nick, file, bytes, () -> fetch(nick, file));
+    }
+
     public boolean isLoggedIn() {
         return loggedIn.get();
     }
@@ -99,25 +152,40 @@ public final class NapsterPeer implements AutoCloseable {
                 link -> {
                     ByteLink made = ByteLink.begin(
                             link,
-                            new NapsterTalk(
-                                    message -> run.give(new OverlayInput.Received<>(SERVER, message)),
-                                    this::serverGone));
+                            new NapsterTalk(this::received, () -> serverGone("the server closed the connection")));
                     up.set(made);
                     run.give(new OverlayInput.LinkUp<>(SERVER));
                     run.give(new OverlayInput.Command<>(new NapsterCommand.Enter(
-                            new NapsterMessage.Login(nick(number), "x", port, "starling", CABLE))));
+                            new NapsterMessage.Login(self.nick, "x", self.firewalled ? 0 : port, "starling", CABLE))));
                     return made;
                 },
-                (code, reason) -> serverGone());
+                (code, reason) -> serverGone(reason));
     }
 
-    private void serverGone() {
+    /** Ends the connection to the server, which is told as if that had done it. */
+    public void leave() {
+        ByteLink gone = up.get();
+        if (gone != null) {
+            gone.abort();
+        }
+    }
+
+    private void received(NapsterMessage message) {
+        if (!(message instanceof NapsterMessage.Other other && calls.asked(other))) {
+            run.give(new OverlayInput.Received<>(SERVER, message));
+        }
+    }
+
+    private void serverGone(String why) {
         loggedIn.set(false);
         up.set(null);
         run.give(new OverlayInput.LinkDown<>(SERVER));
+        watch.alone(this, why);
     }
 
+    /** @throws IllegalArgumentException for words that no message can say: too many, or with a quote */
     public void search(String words) {
+        NapsterCodec.encode(new NapsterMessage.Search(words, 1, List.of()));
         run.give(new OverlayInput.Command<>(new NapsterCommand.Find(words)));
     }
 
@@ -127,15 +195,18 @@ public final class NapsterPeer implements AutoCloseable {
 
     private void perform(OverlayOutput<NapsterMessage, NapsterEvent> output) {
         switch (output) {
-            case OverlayOutput.Send<NapsterMessage, NapsterEvent> send -> {
-                ByteLink to = up.get();
-                if (to != null) {
-                    byte[] bytes = NapsterCodec.encode(send.message()).shared();
-                    traffic.sent(bytes.length);
-                    to.send(bytes);
-                }
-            }
+            case OverlayOutput.Send<NapsterMessage, NapsterEvent> send -> say(send.message());
             case OverlayOutput.Notify<NapsterMessage, NapsterEvent> told -> told(told.event());
+        }
+    }
+
+    private void say(NapsterMessage message) {
+        ByteLink to = up.get();
+        if (to != null) {
+            NapsterCodec.answer(message).ifPresent(bytes -> {
+                traffic.sent(bytes.length());
+                to.send(bytes.shared());
+            });
         }
     }
 
@@ -144,11 +215,18 @@ public final class NapsterPeer implements AutoCloseable {
             case NapsterEvent.LoggedIn e -> {
                 tunes.forEach(tune -> run.give(new OverlayInput.Command<>(new NapsterCommand.Offer(tune))));
                 loggedIn.set(true);
+                watch.loggedIn(this);
             }
             case NapsterEvent.Found e -> watch.found(this, e);
-            case NapsterEvent.Accepted e -> watch.accepted(this, e.where());
-            // A search without an answer is one that found nothing.
-            case NapsterEvent.Failed e -> {}
+            case NapsterEvent.Accepted e -> {
+                if (!calls.accepted(e.where())) {
+                    watch.accepted(this, e.where());
+                }
+            }
+            case NapsterEvent.Failed e -> {
+                calls.failed(e.what(), e.reason());
+                watch.failed(this, e.what(), e.reason());
+            }
             // Who wants a file connects, and is served.
             case NapsterEvent.Wanted e -> {}
             case NapsterEvent.Served e -> {}

@@ -17,6 +17,7 @@ import dev.starling.membership.MembershipEvent;
 import dev.starling.membership.hyparview.HyParViewConfig;
 import dev.starling.membership.hyparview.HyParViewMachine;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.MachineRun;
 import dev.starling.programs.Traffic;
@@ -26,12 +27,16 @@ import dev.starling.tree.plumtree.PlumtreeConfig;
 import dev.starling.tree.plumtree.PlumtreeMachine;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -40,6 +45,7 @@ public final class SpreadPeer implements AutoCloseable {
     /** Of all peers together: each may make a connection, which is what a peer's time mostly goes into. */
     private static final int SHUFFLES_PER_SECOND = 20;
 
+    private static final int BRINGERS_MAX = 64;
     private static final Duration PERIOD_MIN = Duration.ofSeconds(2);
     /** Ten rounds a second; an item is hot for a second, and asked for as long as it is kept. */
     private static final GossipConfig GOSSIP = new GossipConfig(
@@ -78,10 +84,25 @@ public final class SpreadPeer implements AutoCloseable {
             run;
     private final Set<Integer> neighbours = new ConcurrentSkipListSet<>();
     private final BiConsumer<? super SpreadPeer, ? super Delivered> delivered;
+    private final List<Multiaddr> contacts;
+    private final Duration period;
+    private final AtomicBoolean alone = new AtomicBoolean();
+    /** The neighbour that brought each of the latest items first. */
+    private final Map<Long, Integer> bringers = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, Integer> eldest) {
+            return size() > BRINGERS_MAX;
+        }
+    };
+
+    private volatile boolean closed;
 
     /**
      * A peer that is no member yet.
      *
+     * @param contacts where it begins anew when it has lost all neighbours before it has heard of others
      * @param random of its own
      * @param delivered told of each item that comes to it first, on any thread; must not block
      */
@@ -89,6 +110,7 @@ public final class SpreadPeer implements AutoCloseable {
             World world,
             Settings settings,
             int number,
+            List<Multiaddr> contacts,
             SplittableRandom random,
             Traffic traffic,
             BiConsumer<? super SpreadPeer, ? super Delivered> delivered) {
@@ -96,11 +118,12 @@ public final class SpreadPeer implements AutoCloseable {
         this.number = number;
         this.traffic = traffic;
         this.delivered = delivered;
+        this.contacts = List.copyOf(contacts);
+        period = period(settings.peers());
         peer = world.peer(options ->
                 options.srp(false).label("peer-" + number).listen("/ip4/" + settings.listenHost() + "/tcp/0"));
         book = new PeerBook(peer.addresses().getFirst());
         codec = new SpreadCodec(book);
-        Duration period = period(settings.peers());
         HyParViewMachine members = new HyParViewMachine(
                 HyParViewConfig.DEFAULT.times(
                         period.toNanos(), HyParViewConfig.DEFAULT.answerNs(), HyParViewConfig.DEFAULT.refreshNs()),
@@ -180,19 +203,36 @@ public final class SpreadPeer implements AutoCloseable {
     }
 
     private void received(int from, SpreadFrame frame) {
-        if (carriesItem(frame)) {
+        item(frame).ifPresent(item -> {
             // Taken back when it turns out to be new.
             traffic.again(1);
-        }
+            synchronized (bringers) {
+                bringers.putIfAbsent(item.id(), from);
+            }
+        });
         run.give(new OverlayInput.Received<>(from, frame));
     }
 
-    private static boolean carriesItem(SpreadFrame frame) {
+    private static Optional<Item> item(SpreadFrame frame) {
         return switch (frame) {
-            case SpreadFrame.Overlay f -> false;
-            case SpreadFrame.Gossip f -> !(f.message() instanceof GossipMessage.Pull);
-            case SpreadFrame.Tree f -> f.message() instanceof PlumtreeMessage.Gossip;
+            case SpreadFrame.Overlay f -> Optional.empty();
+            case SpreadFrame.Gossip f ->
+                switch (f.message()) {
+                    case GossipMessage.Push push -> Optional.of(push.item());
+                    case GossipMessage.Reply reply -> Optional.of(reply.item());
+                    case GossipMessage.Pull pull -> Optional.empty();
+                };
+            case SpreadFrame.Tree f ->
+                f.message() instanceof PlumtreeMessage.Gossip gossip ? Optional.of(gossip.item()) : Optional.empty();
         };
+    }
+
+    /** Who brought one of the latest items first; empty where it was published here. */
+    public Optional<PeerId> bringer(long item) {
+        synchronized (bringers) {
+            return Optional.ofNullable(bringers.get(item))
+                    .flatMap(from -> book.address(from).peerId());
+        }
     }
 
     private void perform(OverlayOutput<SpreadFrame, SpreadMachine.Told> output) {
@@ -219,14 +259,43 @@ public final class SpreadPeer implements AutoCloseable {
     private void changed(MembershipEvent change) {
         switch (change) {
             case MembershipEvent.Up up -> neighbours.add(up.peer());
-            case MembershipEvent.Down down -> neighbours.remove(down.peer());
+            case MembershipEvent.Down down -> {
+                neighbours.remove(down.peer());
+                beginAnewIfAlone();
+            }
             case MembershipEvent.Suspected suspected -> {}
         }
+    }
+
+    private void beginAnewIfAlone() {
+        if (!closed && neighbours.isEmpty() && !contacts.isEmpty() && alone.compareAndSet(false, true)) {
+            world.spawn("peer " + number + " is alone", this::beginAnew);
+        }
+    }
+
+    /** HyParView asks those whom it has in reserve; who has come a moment ago has nobody there. */
+    private void beginAnew() {
+        try {
+            for (int i = 0; !closed; i++) {
+                world.sleep(period);
+                if (!neighbours.isEmpty()) {
+                    break;
+                }
+                join(contacts.get(i % contacts.size()));
+            }
+        } catch (PeerException worldIsOver) {
+            // Nobody needs neighbours any more.
+            return;
+        }
+        alone.set(false);
+        // The last neighbour may have gone since they were looked at.
+        beginAnewIfAlone();
     }
 
     /** Ends as a killed process does, at once: nobody is told but by streams that break and sockets that close. */
     @Override
     public void close() {
+        closed = true;
         run.close();
         links.close();
         // Beside the caller: it takes its time over connections, and the dead have none.

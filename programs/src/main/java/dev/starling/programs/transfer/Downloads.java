@@ -8,9 +8,9 @@ import dev.starling.gnutella.transfer.TransferInput;
 import dev.starling.gnutella.transfer.TransferOutput;
 import dev.starling.napster.NapsterDownload;
 import dev.starling.peer.link.LinkDriver;
-import dev.starling.peer.link.LoopEnv;
 import dev.starling.programs.ByteLink;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +77,11 @@ public final class Downloads {
     public interface Protocol {
         /** What asks for the rest of a file behind the offset. */
         Client client(Endpoint source, Wanted file, long offset);
+
+        /** The same on a connection that the source has made, since it cannot be reached. */
+        default Client called(Endpoint source, Wanted file, long offset) {
+            return client(source, file, offset);
+        }
     }
 
     /** By HTTP, with the number of the file. */
@@ -88,9 +93,20 @@ public final class Downloads {
 
     /** As Napster's clients ask each other. */
     public static Protocol napster(String nick) {
-        return (source, file, offset) -> {
-            NapsterDownload machine = new NapsterDownload(nick, file.name(), file.bytes(), offset);
-            return new Client(machine, machine::offset);
+        return new Protocol() {
+            @Override
+            public Client client(Endpoint source, Wanted file, long offset) {
+                return of(new NapsterDownload(nick, file.name(), file.bytes(), offset));
+            }
+
+            @Override
+            public Client called(Endpoint source, Wanted file, long offset) {
+                return of(NapsterDownload.called(nick, file.name(), file.bytes(), offset));
+            }
+
+            private Client of(NapsterDownload machine) {
+                return new Client(machine, machine::offset);
+            }
         };
     }
 
@@ -114,7 +130,7 @@ public final class Downloads {
     }
 
     /** One file on its way to one peer. */
-    public final class Download {
+    public final class Download implements FetchTalk.Owner {
         private final LinkDriver links;
         private final Wanted file;
         private final Protocol protocol;
@@ -141,7 +157,8 @@ public final class Downloads {
             }
             links.dial(
                     Multiaddr.of(source, "tcp"),
-                    link -> ByteLink.begin(link, new Fetching(source)),
+                    link -> ByteLink.begin(
+                            link, new FetchTalk(protocol.client(source, file, offset), this, Duration.ZERO)),
                     (code, reason) -> next());
         }
 
@@ -151,58 +168,18 @@ public final class Downloads {
             }
         }
 
-        /** From one source. */
-        private final class Fetching implements ByteLink.Talk {
-            private final Client client;
-            private boolean complete;
+        @Override
+        public void content(ByteLink link, long at, ByteBuffer data) {
+            sink.take(file, at, data);
+        }
 
-            private Fetching(Endpoint source) {
-                client = protocol.client(source, file, offset);
-            }
-
-            @Override
-            public void begin(ByteLink link) {
-                handle(link, new TransferInput.Begin());
-            }
-
-            @Override
-            public void received(ByteLink link, ByteBuffer data) {
-                handle(link, new TransferInput.Received(data));
-            }
-
-            @Override
-            public void ended(ByteLink link) {
-                handle(link, new TransferInput.Ended());
-                link.abort();
-            }
-
-            @Override
-            public void closed(ByteLink link) {
-                offset = client.offset().getAsLong();
-                if (complete) {
-                    over(done);
-                } else {
-                    next();
-                }
-            }
-
-            private void handle(ByteLink link, TransferInput input) {
-                client.machine()
-                        .handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).now());
-            }
-
-            private void perform(ByteLink link, TransferOutput output) {
-                switch (output) {
-                    case TransferOutput.Send o -> link.send(o.data().toArray());
-                    case TransferOutput.Content o -> sink.take(file, o.offset(), o.data());
-                    case TransferOutput.Done o -> {
-                        complete = true;
-                        link.abort();
-                    }
-                    case TransferOutput.Busy o -> link.abort();
-                    case TransferOutput.Failed o -> link.abort();
-                    case TransferOutput.Serve o -> throw new IllegalStateException("a download serves nothing");
-                }
+        @Override
+        public void over(FetchTalk.Ending ending, long there) {
+            offset = there;
+            if (ending instanceof FetchTalk.Ending.Complete) {
+                over(done);
+            } else {
+                next();
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.starling.programs.transfer;
 
+import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.gnutella.transfer.TransferInput;
 import dev.starling.gnutella.transfer.TransferOutput;
@@ -12,28 +13,35 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Gives files on one link, so many bytes a second. */
+/** Gives files on one link: so many bytes a second, or as many as the link takes. */
 public final class UploadTalk implements ByteLink.Talk {
     private static final Duration PIECE_EVERY = Duration.ofMillis(125);
+    private static final int PIECE_BYTES = 128 << 10;
     private static final int RETRY_SECONDS = 5;
+    /** Who asks for nothing for so long does not keep a connection. */
+    private static final Duration IDLE = Duration.ofMinutes(2);
 
     private final Machine<TransferInput, TransferOutput> machine;
     private final OwnFiles files;
+    private final boolean paced;
     private final int pieceBytes;
     private LinkLoop.@Nullable Timer timer;
+    private boolean reading;
     private long file;
     private long from;
+    private long begun;
     private long left;
 
     private UploadTalk(Machine<TransferInput, TransferOutput> machine, OwnFiles files) {
         this.machine = machine;
         this.files = files;
-        pieceBytes = (int) Math.max(1, files.bytesPerSecond() * PIECE_EVERY.toMillis() / 1000);
+        paced = files.bytesPerSecond() > 0;
+        pieceBytes = paced ? (int) Math.max(1, files.bytesPerSecond() * PIECE_EVERY.toMillis() / 1000) : PIECE_BYTES;
     }
 
     /** As Gnutella's programs give files: by HTTP. */
     public static UploadTalk gnutella(OwnFiles files) {
-        return new UploadTalk(new UploadMachine(files.offered(), false, RETRY_SECONDS), files);
+        return new UploadTalk(new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
     }
 
     /** As Napster's clients do. */
@@ -41,9 +49,21 @@ public final class UploadTalk implements ByteLink.Talk {
         return new UploadTalk(new NapsterUpload(files.offered()), files);
     }
 
+    /** The same in other words: to somebody who was greeted, or whom we have called. */
+    public static UploadTalk napster(OwnFiles files, NapsterUpload machine) {
+        return new UploadTalk(machine, files);
+    }
+
     @Override
     public void begin(ByteLink link) {
-        timer = link.loop().timer(() -> piece(link));
+        timer = link.loop().timer(() -> {
+            if (paced) {
+                piece(link);
+            } else {
+                link.abort();
+            }
+        });
+        idle(link);
         handle(link, new TransferInput.Begin());
     }
 
@@ -53,13 +73,26 @@ public final class UploadTalk implements ByteLink.Talk {
     }
 
     @Override
+    public void room(ByteLink link) {
+        if (!paced) {
+            stream(link);
+        }
+    }
+
+    @Override
     public void ended(ByteLink link) {
         handle(link, new TransferInput.Ended());
     }
 
     @Override
     public void closed(ByteLink link) {
+        if (left > 0) {
+            files.gave(file, from - begun, false);
+        }
         left = 0;
+        if (timer != null && !paced) {
+            timer.at(Env.NEVER);
+        }
     }
 
     private void handle(ByteLink link, TransferInput input) {
@@ -72,8 +105,14 @@ public final class UploadTalk implements ByteLink.Talk {
             case TransferOutput.Serve o -> {
                 file = o.index();
                 from = o.from();
+                begun = from;
                 left = o.length();
-                next(link);
+                files.begins(file, from);
+                if (paced) {
+                    next(link);
+                } else {
+                    stream(link);
+                }
             }
             case TransferOutput.Done o -> link.finish();
             case TransferOutput.Failed o -> link.abort();
@@ -88,18 +127,51 @@ public final class UploadTalk implements ByteLink.Talk {
         }
     }
 
+    private void idle(ByteLink link) {
+        if (timer != null && !paced) {
+            timer.at(link.loop().nowNs() + IDLE.toNanos());
+        }
+    }
+
     private void piece(ByteLink link) {
         if (left == 0) {
             return;
         }
         int length = (int) Math.min(left, pieceBytes);
-        link.send(files.content(file, from, length));
-        from += length;
-        left -= length;
-        if (left == 0) {
-            handle(link, new TransferInput.Served());
-        } else {
+        give(link, files.content(file, from, length));
+        if (left > 0) {
             next(link);
+        }
+    }
+
+    /** Reads the next piece where there is room for it: one at a time. */
+    private void stream(ByteLink link) {
+        if (left == 0 || reading || link.unsent() > ByteLink.ROOM) {
+            return;
+        }
+        reading = true;
+        idle(link);
+        files.read(
+                file,
+                from,
+                (int) Math.min(left, pieceBytes),
+                bytes -> link.loop().execute(() -> {
+                    reading = false;
+                    if (left > 0) {
+                        give(link, bytes);
+                        stream(link);
+                    }
+                }),
+                link::abort);
+    }
+
+    private void give(ByteLink link, byte[] bytes) {
+        link.send(bytes);
+        from += bytes.length;
+        left -= bytes.length;
+        if (left == 0) {
+            files.gave(file, from - begun, true);
+            handle(link, new TransferInput.Served());
         }
     }
 }

@@ -19,7 +19,7 @@ class SpreadPeerTest {
             List<SpreadPeer> peers = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 SpreadPeer peer = new SpreadPeer(
-                        world, settings, i, new SplittableRandom(i), new Traffic(), (who, delivered) -> {});
+                        world, settings, i, List.of(), new SplittableRandom(i), new Traffic(), (who, delivered) -> {});
                 peer.join((i == 0 ? peer : peers.getFirst()).address());
                 peers.add(peer);
                 world.run(Duration.ofSeconds(2));

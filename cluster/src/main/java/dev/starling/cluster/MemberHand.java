@@ -1,0 +1,105 @@
+package dev.starling.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import dev.starling.testbed.lab.Crew;
+import dev.starling.testbed.lab.Outcome;
+import dev.starling.testbed.lab.Sweep;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Gives runs to one member. Its first outcome is compared with our own, so that a machine that computes something else is found. */
+final class MemberHand implements Crew.Hand {
+    private static final long HELLO_SECONDS = 20;
+
+    private final HazelcastInstance client;
+    private final Member member;
+    private final String address;
+    private final AtomicBoolean left = new AtomicBoolean();
+    private boolean compared;
+
+    MemberHand(HazelcastInstance client, Member member) {
+        this.client = client;
+        this.member = member;
+        address = Cluster.address(member);
+    }
+
+    /**
+     * Asks who it is.
+     *
+     * @return how many threads it lends
+     * @throws Crew.Refused where it is of no use to us
+     */
+    int greet(String version) {
+        String hello;
+        try {
+            hello = ask(new HelloTask()).get(HELLO_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+            throw new Crew.Refused(
+                    "the member at " + address + " does not say who it is; is it another version of Starling?");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Crew.Refused("interrupted while the member at " + address + " was asked who it is");
+        }
+        int space = hello.indexOf(' ');
+        String theirs = hello.substring(space + 1);
+        if (!theirs.equals(version)) {
+            throw new Crew.Refused("the member at " + address + " runs Starling " + theirs + ", and this is " + version
+                    + "; their numbers may differ. Run the same on all machines.");
+        }
+        return Integer.parseInt(hello.substring(0, space));
+    }
+
+    @Override
+    public Outcome run(Sweep sweep, long seed) throws Crew.Left {
+        Outcome outcome;
+        try {
+            outcome = Reply.read(ask(new RunTask(sweep.words(), seed)).get());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Crew.Left("interrupted");
+        } catch (ExecutionException | RuntimeException gone) {
+            throw new Crew.Left("the member at " + address + " has gone");
+        } catch (Crew.Left e) {
+            throw new Crew.Left("the member at " + address + " " + e.getMessage());
+        }
+        compare(sweep, seed, outcome);
+        return outcome;
+    }
+
+    /** Nothing of it counts before the first comparison is over. */
+    private synchronized void compare(Sweep sweep, long seed, Outcome theirs) {
+        if (compared) {
+            return;
+        }
+        Outcome ours = sweep.experiment().run(seed);
+        if (!ours.equals(theirs)) {
+            throw new Crew.Refused("the member at " + address + " gives other numbers than this machine for "
+                    + String.join(" ", sweep.words()) + ", seed " + seed + ": " + difference(ours, theirs)
+                    + ". Leave it out, or run the same Starling and Java on both.");
+        }
+        compared = true;
+    }
+
+    private static String difference(Outcome ours, Outcome theirs) {
+        for (int i = 0; i < Math.min(ours.values().size(), theirs.values().size()); i++) {
+            if (!ours.values().get(i).equals(theirs.values().get(i))) {
+                return theirs.values().get(i) + " for " + ours.values().get(i);
+            }
+        }
+        return theirs.values().size() + " numbers for " + ours.values().size();
+    }
+
+    private <T> Future<T> ask(Callable<T> task) {
+        return client.getExecutorService(ClosedConfig.RUNS).submitToMember(task, member);
+    }
+
+    /** Whether this is the first of its threads to say so. */
+    boolean leaves() {
+        return left.compareAndSet(false, true);
+    }
+}

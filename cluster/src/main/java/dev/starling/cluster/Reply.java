@@ -1,0 +1,79 @@
+package dev.starling.cluster;
+
+import dev.starling.testbed.lab.Crew;
+import dev.starling.testbed.lab.Outcome;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** What a member answers to a run: an outcome with every bit of its numbers, or why there is none. */
+final class Reply {
+    private Reply() {}
+
+    private interface Part {
+        void to(DataOutputStream out) throws IOException;
+    }
+
+    static byte[] of(Outcome outcome) {
+        return bytes(out -> {
+            out.writeBoolean(true);
+            out.writeLong(outcome.seed());
+            out.writeInt(outcome.values().size());
+            for (Outcome.Value value : outcome.values()) {
+                out.writeUTF(value.name());
+                out.writeBoolean(value.row());
+                out.writeInt(value.numbers().length);
+                for (double number : value.numbers()) {
+                    out.writeDouble(number);
+                }
+            }
+        });
+    }
+
+    static byte[] of(Throwable failure) {
+        return bytes(out -> {
+            out.writeBoolean(false);
+            out.writeUTF(String.valueOf(failure));
+        });
+    }
+
+    private static byte[] bytes(Part part) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            part.to(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** The outcome; a member that has none leaves. */
+    static Outcome read(byte[] reply) throws Crew.Left {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply));
+        try {
+            if (!in.readBoolean()) {
+                throw new Crew.Left("could not do a run: " + in.readUTF());
+            }
+            Outcome outcome = new Outcome(in.readLong());
+            for (int left = in.readInt(); left > 0; left--) {
+                String name = in.readUTF();
+                boolean row = in.readBoolean();
+                double[] numbers = new double[in.readInt()];
+                for (int i = 0; i < numbers.length; i++) {
+                    numbers[i] = in.readDouble();
+                }
+                if (row) {
+                    outcome.with(name, numbers);
+                } else {
+                    outcome.with(name, numbers[0]);
+                }
+            }
+            return outcome;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.starling.compute;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Numbers and names out of a module's bytes; never beyond their end, whatever a length says. */
+final class ByteInput {
+    private static final int NAME_BYTES_MAX = 1_024;
+
+    private final byte[] bytes;
+    private final int end;
+    private int at;
+
+    ByteInput(byte[] bytes, int from, int to) {
+        this.bytes = bytes;
+        at = from;
+        end = to;
+    }
+
+    static ProgramRefused cut() {
+        return new ProgramRefused("it is cut off, or a length in it is wrong");
+    }
+
+    boolean more() {
+        return at < end;
+    }
+
+    int left() {
+        return end - at;
+    }
+
+    int at() {
+        return at;
+    }
+
+    int u8() {
+        if (at >= end) {
+            throw cut();
+        }
+        return bytes[at++] & 0xff;
+    }
+
+    /** A number of up to 32 bits, without sign. */
+    long u32() {
+        long value = 0;
+        for (int shift = 0; shift < 35; shift += 7) {
+            int next = u8();
+            value |= (long) (next & 0x7f) << shift;
+            if (next < 0x80) {
+                if (value > 0xffff_ffffL) {
+                    break;
+                }
+                return value;
+            }
+        }
+        throw new ProgramRefused("a number in it has more than 32 bits");
+    }
+
+    /** The same where more than that are refused, with what it is a number of. */
+    int count(int most, String what) {
+        long value = u32();
+        if (value > most) {
+            throw new ProgramRefused("it has " + value + " " + what + ", more than " + most);
+        }
+        return (int) value;
+    }
+
+    /** Passes over a number with a sign. */
+    void signed(int bytesMax) {
+        for (int i = 0; i < bytesMax; i++) {
+            if (u8() < 0x80) {
+                return;
+            }
+        }
+        throw new ProgramRefused("a number in it is too long");
+    }
+
+    void skip(long length) {
+        if (length < 0 || length > left()) {
+            throw cut();
+        }
+        at += (int) length;
+    }
+
+    /** A part with a length before it. */
+    ByteInput part() {
+        long length = u32();
+        int from = at;
+        skip(length);
+        return new ByteInput(bytes, from, at);
+    }
+
+    String name() {
+        ByteInput name = part();
+        if (name.left() > NAME_BYTES_MAX) {
+            throw new ProgramRefused("a name in it has more than " + NAME_BYTES_MAX + " bytes");
+        }
+        return new String(bytes, name.at, name.left(), StandardCharsets.UTF_8);
+    }
+
+    byte[] copy(int from, int to) {
+        return Arrays.copyOfRange(bytes, from, to);
+    }
+}

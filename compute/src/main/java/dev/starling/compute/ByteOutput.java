@@ -1,0 +1,88 @@
+package dev.starling.compute;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** A module's bytes as they are written. */
+final class ByteOutput {
+    /** A number that is set later has room for 35 bits. */
+    private static final int LATER_BYTES = 5;
+
+    private byte[] bytes = new byte[256];
+    private int length;
+
+    int length() {
+        return length;
+    }
+
+    ByteOutput u8(int value) {
+        if (length == bytes.length) {
+            bytes = Arrays.copyOf(bytes, 2 * length);
+        }
+        bytes[length++] = (byte) value;
+        return this;
+    }
+
+    ByteOutput all(int... values) {
+        for (int value : values) {
+            u8(value);
+        }
+        return this;
+    }
+
+    ByteOutput all(byte[] more) {
+        if (length + more.length > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more.length));
+        }
+        System.arraycopy(more, 0, bytes, length, more.length);
+        length += more.length;
+        return this;
+    }
+
+    ByteOutput u32(long value) {
+        long left = value;
+        while (left >= 0x80) {
+            u8((int) ((left & 0x7f) | 0x80));
+            left >>>= 7;
+        }
+        return u8((int) left);
+    }
+
+    ByteOutput signed(long value) {
+        long left = value;
+        while (left < -64 || left > 63) {
+            u8((int) ((left & 0x7f) | 0x80));
+            left >>= 7;
+        }
+        return u8((int) (left & 0x7f));
+    }
+
+    ByteOutput name(String text) {
+        byte[] name = text.getBytes(StandardCharsets.UTF_8);
+        return u32(name.length).all(name);
+    }
+
+    /** Room for a number that {@link #set} writes; returns where. */
+    int later() {
+        int place = length;
+        all(new byte[LATER_BYTES]);
+        return place;
+    }
+
+    void set(int place, int value) {
+        long left = value;
+        for (int i = 0; i < LATER_BYTES; i++) {
+            bytes[place + i] = (byte) ((left & 0x7f) | (i < LATER_BYTES - 1 ? 0x80 : 0));
+            left >>= 7;
+        }
+    }
+
+    void writeTo(ByteArrayOutputStream out) {
+        out.write(bytes, 0, length);
+    }
+
+    byte[] toArray() {
+        return Arrays.copyOf(bytes, length);
+    }
+}

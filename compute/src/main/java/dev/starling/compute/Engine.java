@@ -1,0 +1,91 @@
+package dev.starling.compute;
+
+import com.dylibso.chicory.compiler.InterpreterFallback;
+import com.dylibso.chicory.compiler.MachineFactoryCompiler;
+import com.dylibso.chicory.runtime.ImportValues;
+import com.dylibso.chicory.runtime.Instance;
+import com.dylibso.chicory.runtime.Machine;
+import com.dylibso.chicory.wasm.ChicoryException;
+import com.dylibso.chicory.wasm.Parser;
+import com.dylibso.chicory.wasm.WasmModule;
+import com.dylibso.chicory.wasm.types.ExportSection;
+import dev.starling.compute.Outcome.Kind;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
+
+/** One program, compiled once, run for one input after another: each time as if for the first time. */
+final class Engine {
+    private final WasmModule module;
+    private final Function<Instance, Machine> compiled;
+    private final int fuel;
+    private final int depth;
+
+    /**
+     * Compiles a program.
+     *
+     * @param passed what the gate has let through
+     * @throws ChicoryException where it makes no sense
+     */
+    Engine(byte[] passed) {
+        module = Parser.parse(passed);
+        compiled = MachineFactoryCompiler.builder(module)
+                .withInterpreterFallback(InterpreterFallback.FAIL)
+                .compile();
+        fuel = global(Gate.FUEL);
+        depth = global(Gate.DEPTH);
+    }
+
+    private int global(String name) {
+        ExportSection exports = module.exportSection();
+        for (int i = 0; i < exports.exportCount(); i++) {
+            if (exports.getExport(i).name().equals(name)) {
+                return exports.getExport(i).index();
+            }
+        }
+        throw new IllegalStateException("the gate has written no " + name);
+    }
+
+    Outcome run(byte[] input, long fuelMax, int outputMax) {
+        SystemCalls calls = new SystemCalls(input, outputMax, fuel);
+        Instance instance = Instance.builder(module)
+                .withMachineFactory(compiled)
+                .withMemoryFactory(OneMemory::new)
+                .withImportValues(ImportValues.builder()
+                        .withFunctions(calls.functions(module))
+                        .build())
+                .withStart(false)
+                .build();
+        instance.global(fuel).setValue(fuelMax);
+        Kind kind = Kind.ENDED;
+        int code = 0;
+        String why = "";
+        try {
+            instance.export("_start").apply();
+        } catch (SystemCalls.Exit exit) {
+            code = exit.code;
+        } catch (SystemCalls.TooLong tooLong) {
+            kind = Kind.TOO_LONG;
+        } catch (ChicoryException | ArithmeticException | StackOverflowError fault) {
+            if (fault instanceof StackOverflowError || fault.getCause() instanceof StackOverflowError) {
+                // How deep that is depends on the machine: no result, and nothing to compare.
+                return new Outcome(
+                        Kind.GONE, -1, 0, new byte[0], "its calls within calls need more than the stack has");
+            }
+            kind = Kind.FAULT;
+            why = String.valueOf(fault.getMessage());
+        }
+        long left = instance.global(fuel).getValue();
+        if (left < 0) {
+            kind = Kind.OUT_OF_FUEL;
+        } else if (kind == Kind.FAULT && (int) instance.global(depth).getValue() < 0) {
+            kind = Kind.TOO_DEEP;
+        }
+        String said = new String(calls.errors(), StandardCharsets.UTF_8);
+        return new Outcome(
+                kind,
+                code,
+                Math.min(fuelMax, fuelMax - left),
+                kind == Kind.ENDED ? calls.output() : new byte[0],
+                kind == Kind.FAULT && said.isEmpty() ? why : said);
+    }
+}

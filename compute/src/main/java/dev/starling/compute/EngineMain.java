@@ -1,0 +1,81 @@
+package dev.starling.compute;
+
+import com.dylibso.chicory.wasm.ChicoryException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * The process of a program. Its input is the program and then one run after another; see {@code Worker}, which is at the other end. When that end is gone it
+ * ends at once, also in the middle of a run: nobody wants what would come of it.
+ */
+public final class EngineMain {
+    /** What the gate lets through needs less, whatever the JVM makes of it. */
+    private static final long STACK_BYTES = 64L << 20;
+
+    private record Run(byte[] input, long fuel, int outputMax) {}
+
+    private EngineMain() {}
+
+    /** Runs until the other side has gone. */
+    public static void main(String[] arguments) throws InterruptedException {
+        PrintStream answers = System.out;
+        // Nothing that a library says gets between the answers.
+        System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+        BlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(System.in))) {
+            byte[] program = in.readNBytes(in.readInt());
+            new Thread(null, () -> serve(program, runs, answers), "program", STACK_BYTES).start();
+            while (true) {
+                long fuel = in.readLong();
+                int outputMax = in.readInt();
+                runs.put(new Run(in.readNBytes(in.readInt()), fuel, outputMax));
+            }
+        } catch (IOException gone) {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    private static void serve(byte[] program, BlockingQueue<Run> runs, PrintStream answers) {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(answers))) {
+            Engine engine;
+            try {
+                engine = new Engine(program);
+                out.writeUTF("");
+                out.flush();
+            } catch (ChicoryException | IllegalArgumentException | IllegalStateException e) {
+                out.writeUTF(brief(String.valueOf(e.getMessage())));
+                return;
+            }
+            while (true) {
+                Run next = runs.take();
+                answer(engine.run(next.input, next.fuel, next.outputMax), out);
+            }
+        } catch (IOException | InterruptedException gone) {
+            // Nobody waits for it.
+        }
+    }
+
+    private static String brief(String text) {
+        return text.isEmpty() ? "it makes no sense" : text.substring(0, Math.min(text.length(), 1_000));
+    }
+
+    private static void answer(Outcome outcome, DataOutputStream out) throws IOException {
+        out.writeByte(outcome.kind().ordinal());
+        out.writeInt(outcome.code());
+        out.writeLong(outcome.fuel());
+        out.writeInt(outcome.output().length);
+        out.write(outcome.output());
+        byte[] said = outcome.said().getBytes(StandardCharsets.UTF_8);
+        out.writeInt(said.length);
+        out.write(said);
+        out.flush();
+    }
+}

@@ -1,0 +1,257 @@
+package dev.starling.compute;
+
+import static dev.starling.compute.Instructions.BLOCK;
+import static dev.starling.compute.Instructions.BR;
+import static dev.starling.compute.Instructions.CALL;
+import static dev.starling.compute.Instructions.CALL_INDIRECT;
+import static dev.starling.compute.Instructions.ELSE;
+import static dev.starling.compute.Instructions.END;
+import static dev.starling.compute.Instructions.F32_CONST;
+import static dev.starling.compute.Instructions.F32_EQ;
+import static dev.starling.compute.Instructions.F64_CONST;
+import static dev.starling.compute.Instructions.F64_EQ;
+import static dev.starling.compute.Instructions.GLOBAL_GET;
+import static dev.starling.compute.Instructions.GLOBAL_SET;
+import static dev.starling.compute.Instructions.I32_ADD;
+import static dev.starling.compute.Instructions.I32_CONST;
+import static dev.starling.compute.Instructions.I32_LT_S;
+import static dev.starling.compute.Instructions.I32_SUB;
+import static dev.starling.compute.Instructions.I64_CONST;
+import static dev.starling.compute.Instructions.I64_EXTEND_I32_U;
+import static dev.starling.compute.Instructions.I64_LT_S;
+import static dev.starling.compute.Instructions.I64_SHR_U;
+import static dev.starling.compute.Instructions.I64_SUB;
+import static dev.starling.compute.Instructions.IF;
+import static dev.starling.compute.Instructions.LOCAL_GET;
+import static dev.starling.compute.Instructions.LOCAL_TEE;
+import static dev.starling.compute.Instructions.LOOP;
+import static dev.starling.compute.Instructions.MEMORY_GROW;
+import static dev.starling.compute.Instructions.MORE;
+import static dev.starling.compute.Instructions.RETURN;
+import static dev.starling.compute.Instructions.SELECT;
+import static dev.starling.compute.Instructions.UNREACHABLE;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One function, written again with three things in it: fuel, which each call and each round of a loop takes by the number of instructions there; a
+ * limit for calls within calls; and one form of NaN.
+ */
+final class FunctionBody {
+    private static final int LOCALS_MAX = 1_000;
+    private static final int BLOCKS_MAX = 5_000;
+    private static final int NOTHING = 0x40;
+    private static final int I32 = 0x7f;
+    private static final int I64 = 0x7e;
+    private static final int F32 = 0x7d;
+    private static final int F64 = 0x7c;
+    /** A page more is a page to clean, and at times all to copy. */
+    private static final int GROWING = 20_000;
+    /** So many bytes are filled or copied in the time of one instruction: 2^3. */
+    private static final int BULK_SHIFT = 3;
+
+    private static final byte[] NAN_32 = {0, 0, (byte) 0xc0, 0x7f};
+    private static final byte[] NAN_64 = {0, 0, 0, 0, 0, 0, (byte) 0xf8, 0x7f};
+
+    /**
+     * Where the counters are, and what the function has.
+     *
+     * @param fuel the global that holds it
+     * @param depth the global that holds how many more calls may be within each other
+     * @param parameters of the function
+     * @param blockType what a block is marked with that has the function's results
+     */
+    record Frame(int fuel, int depth, int parameters, long blockType) {}
+
+    /** A block that is open; its place for the cost where it is a loop, else −1. */
+    private record Open(int cost, int counted) {}
+
+    private final ByteInput in;
+    private final ByteOutput out = new ByteOutput();
+    private final Frame frame;
+    private final boolean calls;
+    private final ArrayDeque<Open> open = new ArrayDeque<>();
+    private int scratch;
+    /** Instructions since the innermost loop began, without those of loops within it. */
+    private int counted;
+
+    private FunctionBody(ByteInput in, Frame frame, boolean calls) {
+        this.in = in;
+        this.frame = frame;
+        this.calls = calls;
+    }
+
+    /** Checks a function and writes it again. */
+    static byte[] rewritten(byte[] module, ByteInput body, Frame frame) {
+        int from = body.at();
+        int to = from + body.left();
+        FunctionBody first = new FunctionBody(new ByteInput(module, from, to), frame, false);
+        first.locals();
+        boolean calls = first.code();
+        if (!calls) {
+            return first.out.toArray();
+        }
+        // What calls others is written once more, now that this is known.
+        FunctionBody second = new FunctionBody(new ByteInput(module, from, to), frame, true);
+        second.locals();
+        second.code();
+        return second.out.toArray();
+    }
+
+    private void locals() {
+        List<long[]> groups = new ArrayList<>();
+        long all = 0;
+        int count = in.count(LOCALS_MAX, "groups of variables in one function");
+        for (int i = 0; i < count; i++) {
+            long many = in.u32();
+            int type = in.u8();
+            all += many;
+            if (all > LOCALS_MAX) {
+                throw new ProgramRefused("a function of it has more than " + LOCALS_MAX + " variables");
+            }
+            if (type < F64 && type != 0x70) {
+                throw new ProgramRefused("it uses values that are neither numbers nor functions");
+            }
+            groups.add(new long[] {many, type});
+        }
+        scratch = frame.parameters + (int) all;
+        out.u32(groups.size() + 4L);
+        groups.forEach(group -> out.u32(group[0]).u8((int) group[1]));
+        out.all(1, I32, 1, I64, 1, F32, 1, F64);
+    }
+
+    /** Whether it calls other functions. */
+    private boolean code() {
+        boolean found = false;
+        int whole = charge();
+        if (calls) {
+            out.u8(GLOBAL_GET)
+                    .u32(frame.depth)
+                    .all(I32_CONST, 1, I32_SUB)
+                    .u8(GLOBAL_SET)
+                    .u32(frame.depth);
+            out.u8(GLOBAL_GET).u32(frame.depth).all(I32_CONST, 0, I32_LT_S, IF, NOTHING, UNREACHABLE, END);
+            out.u8(BLOCK).signed(frame.blockType);
+        }
+        while (true) {
+            int at = in.at();
+            int opcode = in.u8();
+            counted++;
+            if (opcode == END) {
+                if (open.isEmpty()) {
+                    break;
+                }
+                close(open.pop());
+            } else {
+                found |= opcode == CALL || opcode == CALL_INDIRECT;
+                instruction(opcode, at);
+            }
+        }
+        if (in.more()) {
+            throw new ProgramRefused("a function of it goes on behind its end");
+        }
+        if (calls) {
+            out.u8(END);
+            out.u8(GLOBAL_GET)
+                    .u32(frame.depth)
+                    .all(I32_CONST, 1, I32_ADD)
+                    .u8(GLOBAL_SET)
+                    .u32(frame.depth);
+        }
+        out.u8(END);
+        out.set(whole, counted);
+        return found;
+    }
+
+    private void close(Open block) {
+        out.u8(END);
+        if (block.cost >= 0) {
+            out.set(block.cost, counted);
+            counted = block.counted;
+        }
+    }
+
+    private void instruction(int opcode, int at) {
+        switch (opcode) {
+            case BLOCK, LOOP, IF -> {
+                in.signed(5);
+                copy(at);
+                if (open.size() == BLOCKS_MAX) {
+                    throw new ProgramRefused("a function of it has more than " + BLOCKS_MAX + " blocks in each other");
+                }
+                int before = counted;
+                open.push(new Open(opcode == LOOP ? charge() : -1, before));
+                counted = opcode == LOOP ? 1 : counted;
+            }
+            case ELSE -> out.u8(ELSE);
+            case RETURN -> {
+                if (calls) {
+                    // To the end of the block that stands around all, behind which the calls are counted.
+                    out.u8(BR).u32(open.size());
+                } else {
+                    out.u8(RETURN);
+                }
+            }
+            case MORE -> {
+                if (Instructions.isBulk(Instructions.more(in))) {
+                    bulk();
+                }
+                copy(at);
+            }
+            default -> {
+                if (opcode >= LOCAL_GET && opcode <= GLOBAL_SET) {
+                    // Right behind its own come those that count what it takes.
+                    if (in.u32() >= (opcode < GLOBAL_GET ? scratch : frame.fuel)) {
+                        throw new ProgramRefused("it uses a variable that it does not have");
+                    }
+                } else {
+                    Instructions.operands(opcode, in);
+                }
+                copy(at);
+                counted += opcode == MEMORY_GROW ? GROWING : 0;
+                if (Instructions.makesNan32(opcode)) {
+                    oneNan(2, F32_CONST, NAN_32, F32_EQ);
+                } else if (Instructions.makesNan64(opcode)) {
+                    oneNan(3, F64_CONST, NAN_64, F64_EQ);
+                }
+            }
+        }
+    }
+
+    private void copy(int from) {
+        out.all(in.copy(from, in.at()));
+    }
+
+    /** Takes fuel; how much is set when it is known. Returns where. */
+    private int charge() {
+        out.u8(GLOBAL_GET).u32(frame.fuel).u8(I64_CONST);
+        int place = out.later();
+        out.u8(I64_SUB);
+        orStop();
+        return place;
+    }
+
+    /** What is on the stack is the fuel that is left. */
+    private void orStop() {
+        out.u8(LOCAL_TEE).u32(scratch + 1L).u8(GLOBAL_SET).u32(frame.fuel);
+        out.u8(LOCAL_GET).u32(scratch + 1L).all(I64_CONST, 0, I64_LT_S, IF, NOTHING, UNREACHABLE, END);
+    }
+
+    /** Takes fuel for as much as the number on top of the stack says. */
+    private void bulk() {
+        out.u8(LOCAL_TEE).u32(scratch);
+        out.u8(GLOBAL_GET).u32(frame.fuel);
+        out.u8(LOCAL_GET).u32(scratch).all(I64_EXTEND_I32_U, I64_CONST, BULK_SHIFT, I64_SHR_U, I64_SUB);
+        orStop();
+    }
+
+    /** A NaN on the stack becomes the one that all machines agree on. */
+    private void oneNan(int local, int constant, byte[] nan, int equal) {
+        out.u8(LOCAL_TEE).u32(scratch + (long) local).u8(constant).all(nan);
+        out.u8(LOCAL_GET).u32(scratch + (long) local);
+        out.u8(LOCAL_GET).u32(scratch + (long) local);
+        out.all(equal, SELECT);
+    }
+}

@@ -1,0 +1,400 @@
+package dev.starling.compute;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks at each byte of a program before anything else does. What is too large, or could give other results on another machine, is refused; what passes
+ * counts its steps and calls, and knows one NaN. See {@link FunctionBody}.
+ */
+final class Gate {
+    /** The largest program, without what is for debuggers. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private static final int FILE_BYTES_MAX = 256 << 20;
+
+    /** How many calls may be within each other. */
+    static final int DEPTH_MAX = 10_000;
+
+    /** How a program that passed shows its fuel. */
+    static final String FUEL = "starling.fuel";
+
+    /** How it shows how many more calls may be within each other. */
+    static final String DEPTH = "starling.depth";
+
+    /** What programs may import, as WASI calls it. */
+    static final String SYSTEM = "wasi_snapshot_preview1";
+
+    private static final long MAGIC = 0x0061_736d_0100_0000L;
+    private static final int TYPES_MAX = 10_000;
+    private static final int FUNCTIONS_MAX = 20_000;
+    private static final int GLOBALS_MAX = 10_000;
+    private static final int SEGMENTS_MAX = 50_000;
+    private static final int ENTRIES_MAX = 100_000;
+    private static final int VALUES_MAX = 100;
+    private static final int FUNCTION = 0x60;
+    private static final int FUNCREF = 0x70;
+    private static final int NOTHING = -64;
+
+    private static final int TYPE = 1;
+    private static final int IMPORT = 2;
+    private static final int FUNC = 3;
+    private static final int TABLE = 4;
+    private static final int MEMORY = 5;
+    private static final int GLOBAL = 6;
+    private static final int EXPORT = 7;
+    private static final int START = 8;
+    private static final int ELEMENT = 9;
+    private static final int CODE = 10;
+    private static final int DATA = 11;
+    private static final int DATA_COUNT = 12;
+    private static final int[] ORDER = {
+        TYPE, IMPORT, FUNC, TABLE, MEMORY, GLOBAL, EXPORT, START, ELEMENT, DATA_COUNT, CODE, DATA
+    };
+
+    private record Type(int parameters, byte[] results) {}
+
+    private final byte[] module;
+    private final int pagesMax;
+    private final @Nullable ByteInput[] sections = new ByteInput[ORDER.length + 1];
+    private final List<Type> types = new ArrayList<>();
+    private final ByteOutput moreTypes = new ByteOutput();
+    private int typesAdded;
+    private final List<Integer> functions = new ArrayList<>();
+    private int globals;
+
+    private Gate(byte[] module, int pagesMax) {
+        this.module = module;
+        this.pagesMax = pagesMax;
+    }
+
+    /**
+     * The program as it may run.
+     *
+     * @param pagesMax of 64 KiB each, which it may have as memory
+     * @throws ProgramRefused with the reason
+     */
+    static byte[] pass(byte[] module, int pagesMax) {
+        if (module.length > FILE_BYTES_MAX) {
+            throw new ProgramRefused("it has " + module.length + " bytes, more than " + FILE_BYTES_MAX);
+        }
+        return new Gate(module, pagesMax).pass();
+    }
+
+    private byte[] pass() {
+        ByteInput all = new ByteInput(module, 0, module.length);
+        long magic = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            magic = (magic << 8) | (all.more() ? all.u8() : 0);
+        }
+        if (magic != MAGIC) {
+            throw new ProgramRefused("it is no WebAssembly module: build it for wasm32-wasi");
+        }
+        long size = 0;
+        while (all.more()) {
+            int id = all.u8();
+            ByteInput section = all.part();
+            if (id >= sections.length) {
+                throw new ProgramRefused("it has a part of an unknown kind, " + id);
+            }
+            if (id != 0 && sections[id] != null) {
+                throw new ProgramRefused("it has two parts of the same kind, " + id);
+            }
+            sections[id] = section;
+            size += id == 0 ? 0 : section.left();
+            if (size > BYTES_MAX) {
+                throw new ProgramRefused("it has more than " + BYTES_MAX + " bytes of code and data");
+            }
+        }
+        if (sections[START] != null) {
+            throw new ProgramRefused("it runs something before its main function");
+        }
+        if (sections[CODE] == null || sections[MEMORY] == null || sections[EXPORT] == null) {
+            throw new ProgramRefused("it has no main function or no memory: it is a library, not a program");
+        }
+        return written();
+    }
+
+    private byte[] written() {
+        byte @Nullable [][] parts = new byte[sections.length][];
+        types();
+        parts[IMPORT] = imports();
+        functions();
+        parts[TABLE] = tables();
+        parts[MEMORY] = memory();
+        parts[GLOBAL] = globals();
+        parts[EXPORT] = exports();
+        elements();
+        parts[CODE] = code();
+        data();
+        // Last, since functions of several results have added some.
+        parts[TYPE] = withMoreTypes();
+        ByteOutput out = new ByteOutput().all(0, 'a', 's', 'm', 1, 0, 0, 0);
+        for (int id : ORDER) {
+            ByteInput section = sections[id];
+            byte[] part = parts[id];
+            if (part == null && section != null) {
+                part = module(section);
+            }
+            if (part != null) {
+                out.u8(id).u32(part.length).all(part);
+            }
+        }
+        return out.toArray();
+    }
+
+    /** A part as it came. */
+    private byte[] module(ByteInput section) {
+        return section.copy(section.at(), section.at() + section.left());
+    }
+
+    /** A part to be read from its beginning; an empty one where there is none. */
+    private ByteInput read(int id) {
+        ByteInput section = sections[id];
+        return section == null
+                ? new ByteInput(new byte[1], 0, 1)
+                : new ByteInput(module, section.at(), section.at() + section.left());
+    }
+
+    private static void ends(ByteInput in) {
+        if (in.more()) {
+            throw ByteInput.cut();
+        }
+    }
+
+    private void types() {
+        ByteInput in = read(TYPE);
+        int count = in.count(TYPES_MAX, "types");
+        for (int i = 0; i < count; i++) {
+            if (in.u8() != FUNCTION) {
+                throw new ProgramRefused("it uses types other than functions");
+            }
+            int parameters = in.count(VALUES_MAX, "parameters of one function");
+            in.skip(parameters);
+            int results = in.count(VALUES_MAX, "results of one function");
+            int from = in.at();
+            in.skip(results);
+            types.add(new Type(parameters, in.copy(from, in.at())));
+        }
+        ends(in);
+    }
+
+    private byte[] withMoreTypes() {
+        ByteInput in = read(TYPE);
+        int count = in.count(TYPES_MAX, "types");
+        return new ByteOutput()
+                .u32(count + (long) typesAdded)
+                .all(in.copy(in.at(), in.at() + in.left()))
+                .all(moreTypes.toArray())
+                .toArray();
+    }
+
+    private byte @Nullable [] imports() {
+        if (sections[IMPORT] == null) {
+            return null;
+        }
+        ByteInput in = read(IMPORT);
+        int count = in.count(VALUES_MAX, "imports");
+        for (int i = 0; i < count; i++) {
+            String from = in.name();
+            String name = in.name();
+            if (in.u8() != 0 || !from.equals(SYSTEM)) {
+                throw new ProgramRefused("it wants \"" + name + "\" of \"" + from
+                        + "\", which is not there: build it for wasm32-wasi, as a program");
+            }
+            type(in);
+        }
+        ends(in);
+        return module(read(IMPORT));
+    }
+
+    private int type(ByteInput in) {
+        long index = in.u32();
+        if (index >= types.size()) {
+            throw ByteInput.cut();
+        }
+        return (int) index;
+    }
+
+    private void functions() {
+        ByteInput in = read(FUNC);
+        int count = in.count(FUNCTIONS_MAX, "functions");
+        for (int i = 0; i < count; i++) {
+            functions.add(type(in));
+        }
+        ends(in);
+    }
+
+    private byte @Nullable [] tables() {
+        if (sections[TABLE] == null) {
+            return null;
+        }
+        ByteInput in = read(TABLE);
+        ByteOutput out = new ByteOutput();
+        int count = in.count(1, "tables");
+        out.u32(count);
+        for (int i = 0; i < count; i++) {
+            if (in.u8() != FUNCREF) {
+                throw new ProgramRefused("it has a table of something else than functions");
+            }
+            out.u8(FUNCREF);
+            limits(in, out, ENTRIES_MAX, "entries in its table");
+        }
+        ends(in);
+        return out.toArray();
+    }
+
+    /** Never more than so many, also later. */
+    private static void limits(ByteInput in, ByteOutput out, int most, String what) {
+        int flags = in.u8();
+        if (flags > 1) {
+            throw new ProgramRefused("its memory is for threads or for 64-bit addresses");
+        }
+        int first = in.count(most, what);
+        long last = flags == 1 ? in.u32() : most;
+        out.u8(1).u32(first).u32(Math.max(first, Math.min(last, most)));
+    }
+
+    private byte[] memory() {
+        ByteInput in = read(MEMORY);
+        if (in.count(1, "memories") != 1) {
+            throw new ProgramRefused("it has no memory");
+        }
+        ByteOutput out = new ByteOutput().u8(1);
+        limits(in, out, pagesMax, "pages of memory (of 64 KiB each)");
+        ends(in);
+        return out.toArray();
+    }
+
+    /** With two more: the fuel, which is set before it runs, and the calls. */
+    private byte[] globals() {
+        ByteInput in = read(GLOBAL);
+        globals = in.count(GLOBALS_MAX, "global variables");
+        int from = in.at();
+        for (int i = 0; i < globals; i++) {
+            in.skip(2);
+            expression(in);
+        }
+        ends(in);
+        return new ByteOutput()
+                .u32(globals + 2L)
+                .all(in.copy(from, in.at()))
+                .all(0x7e, 1, Instructions.I64_CONST, 0, Instructions.END)
+                .all(0x7f, 1, Instructions.I32_CONST)
+                .signed(DEPTH_MAX)
+                .u8(Instructions.END)
+                .toArray();
+    }
+
+    /** A value that is known before the program runs. */
+    private static void expression(ByteInput in) {
+        for (int opcode = in.u8(); opcode != Instructions.END; opcode = in.u8()) {
+            Instructions.operands(opcode, in);
+        }
+    }
+
+    private byte[] exports() {
+        ByteInput in = read(EXPORT);
+        int count = in.count(FUNCTIONS_MAX, "exports");
+        int from = in.at();
+        boolean begins = false;
+        for (int i = 0; i < count; i++) {
+            String name = in.name();
+            int kind = in.u8();
+            in.u32();
+            begins |= kind == 0 && name.equals("_start");
+            if (name.startsWith("starling.")) {
+                throw new ProgramRefused("it exports \"" + name + "\", a name that is taken");
+            }
+        }
+        ends(in);
+        if (!begins) {
+            throw new ProgramRefused("it has no main function (_start): it is a library, not a program");
+        }
+        return new ByteOutput()
+                .u32(count + 2L)
+                .all(in.copy(from, in.at()))
+                .name(FUEL)
+                .u8(3)
+                .u32(globals)
+                .name(DEPTH)
+                .u8(3)
+                .u32(globals + 1L)
+                .toArray();
+    }
+
+    private void elements() {
+        ByteInput in = read(ELEMENT);
+        int count = in.count(SEGMENTS_MAX, "lists of functions");
+        for (int i = 0; i < count; i++) {
+            int kind = in.count(7, "as the kind of a list");
+            if ((kind & 1) == 0) {
+                if ((kind & 2) != 0) {
+                    in.u32();
+                }
+                expression(in);
+            }
+            if ((kind & 3) != 0) {
+                in.u8();
+            }
+            int entries = in.count(ENTRIES_MAX, "functions in one list");
+            for (int j = 0; j < entries; j++) {
+                if ((kind & 4) == 0) {
+                    in.u32();
+                } else {
+                    expression(in);
+                }
+            }
+        }
+        ends(in);
+    }
+
+    private byte[] code() {
+        ByteInput in = read(CODE);
+        int count = in.count(FUNCTIONS_MAX, "functions");
+        if (count != functions.size()) {
+            throw ByteInput.cut();
+        }
+        ByteOutput out = new ByteOutput().u32(count);
+        for (int type : functions) {
+            Type own = types.get(type);
+            byte[] body = FunctionBody.rewritten(
+                    module,
+                    in.part(),
+                    new FunctionBody.Frame(globals, globals + 1, own.parameters, blockType(own.results)));
+            out.u32(body.length).all(body);
+        }
+        ends(in);
+        return out.toArray();
+    }
+
+    /** What marks a block with such results: nothing, one value, or a type that is added for it. */
+    private long blockType(byte[] results) {
+        if (results.length == 0) {
+            return NOTHING;
+        }
+        if (results.length == 1) {
+            return results[0] | ~0x7fL;
+        }
+        moreTypes.all(FUNCTION, 0).u32(results.length).all(results);
+        typesAdded++;
+        return types.size() + typesAdded - 1L;
+    }
+
+    private void data() {
+        ByteInput in = read(DATA);
+        int count = in.count(SEGMENTS_MAX, "pieces of data");
+        for (int i = 0; i < count; i++) {
+            int kind = in.count(2, "as the kind of a piece of data");
+            if (kind == 2 && in.u32() != 0) {
+                throw new ProgramRefused("it uses more than one memory");
+            }
+            if (kind != 1) {
+                expression(in);
+            }
+            in.part();
+        }
+        ends(in);
+    }
+}

@@ -1,0 +1,281 @@
+package dev.starling.compute;
+
+import com.dylibso.chicory.runtime.ConstantEvaluators;
+import com.dylibso.chicory.runtime.Instance;
+import com.dylibso.chicory.runtime.Memory;
+import com.dylibso.chicory.runtime.WasmRuntimeException;
+import com.dylibso.chicory.wasm.types.ActiveDataSegment;
+import com.dylibso.chicory.wasm.types.DataSegment;
+import com.dylibso.chicory.wasm.types.MemoryLimits;
+import com.dylibso.chicory.wasm.types.PassiveDataSegment;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/** A program's memory as one array, which the compiler can look through. The array itself refuses what lies outside. */
+@SuppressWarnings("removal") // What is for threads has to be there, until it is gone.
+final class OneMemory implements Memory {
+    private static final VarHandle INT = view(int[].class);
+    private static final VarHandle LONG = view(long[].class);
+    private static final VarHandle SHORT = view(short[].class);
+    private static final VarHandle FLOAT = view(float[].class);
+    private static final VarHandle DOUBLE = view(double[].class);
+    private static final DataSegment GONE = new PassiveDataSegment(new byte[0]);
+
+    private final int first;
+    private final int last;
+    private byte[] bytes;
+    private DataSegment[] data = {};
+
+    OneMemory(MemoryLimits limits) {
+        first = limits.initialPages();
+        last = limits.maximumPages();
+        bytes = new byte[first * PAGE_SIZE];
+    }
+
+    private static VarHandle view(Class<?> array) {
+        return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private static WasmRuntimeException outside() {
+        return new WasmRuntimeException("out of bounds memory access");
+    }
+
+    private static void check(byte[] all, int from, int length) {
+        if (from < 0 || length < 0 || from > all.length - length) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public int pages() {
+        return bytes.length / PAGE_SIZE;
+    }
+
+    @Override
+    public int grow(int pages) {
+        int before = pages();
+        if (pages < 0 || pages > last - before) {
+            return -1;
+        }
+        if (pages > 0) {
+            bytes = Arrays.copyOf(bytes, (before + pages) * PAGE_SIZE);
+        }
+        return before;
+    }
+
+    @Override
+    public int initialPages() {
+        return first;
+    }
+
+    @Override
+    public int maximumPages() {
+        return last;
+    }
+
+    @Override
+    public boolean shared() {
+        return false;
+    }
+
+    @Override
+    public Object lock(int address) {
+        throw new UnsupportedOperationException("there are no threads");
+    }
+
+    @Override
+    public int waitOn(int address, int expected, long timeout) {
+        throw new UnsupportedOperationException("there are no threads");
+    }
+
+    @Override
+    public int waitOn(int address, long expected, long timeout) {
+        throw new UnsupportedOperationException("there are no threads");
+    }
+
+    @Override
+    public int notify(int address, int maxThreads) {
+        throw new UnsupportedOperationException("there are no threads");
+    }
+
+    @Override
+    public void initialize(Instance instance, DataSegment[] segments) {
+        if (segments == null) {
+            return;
+        }
+        data = segments.clone();
+        for (int i = 0; i < data.length; i++) {
+            if (data[i] instanceof ActiveDataSegment active) {
+                long at = ConstantEvaluators.computeConstantValue(instance, active.offsetInstructions())[0];
+                write((int) at, active.data(), 0, active.data().length);
+                data[i] = GONE;
+            }
+        }
+    }
+
+    @Override
+    public void initPassiveSegment(int segment, int to, int from, int length) {
+        write(to, data[segment].data(), from, length);
+    }
+
+    @Override
+    public void drop(int segment) {
+        data[segment] = GONE;
+    }
+
+    @Override
+    public void write(int to, byte[] source, int from, int length) {
+        check(source, from, length);
+        check(bytes, to, length);
+        System.arraycopy(source, from, bytes, to, length);
+    }
+
+    @Override
+    public byte[] readBytes(int from, int length) {
+        check(bytes, from, length);
+        return Arrays.copyOfRange(bytes, from, from + length);
+    }
+
+    @Override
+    public void fill(byte value, int from, int to) {
+        check(bytes, from, to - from);
+        Arrays.fill(bytes, from, to, value);
+    }
+
+    @Override
+    public void copy(int to, int from, int length) {
+        check(bytes, from, length);
+        check(bytes, to, length);
+        System.arraycopy(bytes, from, bytes, to, length);
+    }
+
+    @Override
+    public void zero() {
+        Arrays.fill(bytes, (byte) 0);
+    }
+
+    @Override
+    public byte read(int at) {
+        try {
+            return bytes[at];
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public void writeByte(int at, byte value) {
+        try {
+            bytes[at] = value;
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public int readInt(int at) {
+        try {
+            return (int) INT.get(bytes, at);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public void writeI32(int at, int value) {
+        try {
+            INT.set(bytes, at, value);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public long readLong(int at) {
+        try {
+            return (long) LONG.get(bytes, at);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public void writeLong(int at, long value) {
+        try {
+            LONG.set(bytes, at, value);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public short readShort(int at) {
+        try {
+            return (short) SHORT.get(bytes, at);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public long readU16(int at) {
+        return readShort(at) & 0xffff;
+    }
+
+    @Override
+    public void writeShort(int at, short value) {
+        try {
+            SHORT.set(bytes, at, value);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public float readFloat(int at) {
+        try {
+            return (float) FLOAT.get(bytes, at);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public long readF32(int at) {
+        return readInt(at);
+    }
+
+    @Override
+    public void writeF32(int at, float value) {
+        try {
+            FLOAT.set(bytes, at, value);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public double readDouble(int at) {
+        try {
+            return (double) DOUBLE.get(bytes, at);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+
+    @Override
+    public long readF64(int at) {
+        return readLong(at);
+    }
+
+    @Override
+    public void writeF64(int at, double value) {
+        try {
+            DOUBLE.set(bytes, at, value);
+        } catch (IndexOutOfBoundsException e) {
+            throw outside();
+        }
+    }
+}

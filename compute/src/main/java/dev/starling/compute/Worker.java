@@ -1,0 +1,256 @@
+package dev.starling.compute;
+
+import dev.starling.compute.Outcome.Kind;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a program for one input after another, in a process of its own: a JVM with a small heap, without this process's files, variables and memory. Whatever
+ * happens there, the process can be killed, and the next run has a new one. For one thread, but for {@link #close}.
+ */
+public final class Worker implements AutoCloseable {
+    /** What the JVM needs beside the program's memory. */
+    private static final long HEAP_BYTES = 96L << 20;
+
+    private static final long YOUNG_BYTES = 32L << 20;
+    /** What passes the gate is ready much sooner, also on a slow and busy computer. */
+    private static final Duration READY = Duration.ofMinutes(2);
+
+    private static final int REFUSAL_MAX = 3_000;
+    private static final int SAID_MAX = 1 << 20;
+
+    private final byte[] program;
+    private final Limits limits;
+    private final Duration ready;
+    private String refusal = "";
+
+    /** Guards what follows. */
+    private final Object lock = new Object();
+
+    private @Nullable Running running;
+    private boolean closed;
+
+    private record Running(Process process, DataInputStream from, DataOutputStream to) {}
+
+    /** Ends a process when its time is over. */
+    private static final class Watch implements AutoCloseable {
+        private final CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        private volatile boolean late;
+
+        Watch(Process process, Duration time) {
+            inTime.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(timeout -> {
+                late = true;
+                process.destroyForcibly();
+                return false;
+            });
+        }
+
+        @Override
+        public void close() {
+            inTime.complete(true);
+        }
+    }
+
+    private Worker(byte[] program, Limits limits, Duration ready) {
+        this.program = program;
+        this.limits = limits;
+        this.ready = ready;
+    }
+
+    /**
+     * Looks at a program; nothing of it has run yet.
+     *
+     * @param module WebAssembly for {@code wasm32-wasi}, with a main function
+     * @throws ProgramRefused with the reason
+     */
+    public static Worker of(byte[] module, Limits limits) {
+        return of(module, limits, READY);
+    }
+
+    /** The same for one that has to be compiled in so short a time. */
+    static Worker of(byte[] module, Limits limits, Duration ready) {
+        return new Worker(Gate.pass(module, limits.pages()), limits, ready);
+    }
+
+    /** Another one for the same program. */
+    public Worker another() {
+        return new Worker(program, limits, ready);
+    }
+
+    /** Runs the program once; waits for it. */
+    public Outcome run(byte[] input) {
+        if (!refusal.isEmpty()) {
+            return none(Kind.REFUSED, refusal);
+        }
+        Running child;
+        synchronized (lock) {
+            child = running;
+        }
+        try {
+            if (child == null) {
+                child = begun();
+                if (child == null) {
+                    return none(Kind.GONE, "it was ended");
+                }
+                Watch watch = new Watch(child.process, ready);
+                try (watch) {
+                    refusal = prepared(child);
+                } catch (IOException gone) {
+                    return watch.late
+                            ? over(child, Kind.LATE, "it was not compiled within " + ready.toSeconds() + " s")
+                            : over(child, Kind.GONE, "while it was compiled, " + reason(child));
+                }
+                if (!refusal.isEmpty()) {
+                    return over(child, Kind.REFUSED, refusal);
+                }
+            }
+            return run(child, input);
+        } catch (IOException noProcess) {
+            return none(Kind.GONE, "no process can be begun: " + noProcess.getMessage());
+        }
+    }
+
+    private Outcome run(Running child, byte[] input) {
+        Watch watch = new Watch(child.process, limits.time());
+        try (watch) {
+            child.to.writeLong(limits.fuel());
+            child.to.writeInt(limits.outputBytes());
+            child.to.writeInt(input.length);
+            child.to.write(input);
+            child.to.flush();
+            return answer(child.from);
+        } catch (IOException gone) {
+            return watch.late
+                    ? over(
+                            child,
+                            Kind.LATE,
+                            "it took longer than " + limits.time().toSeconds() + " s")
+                    : over(child, Kind.GONE, reason(child));
+        }
+    }
+
+    private static Outcome answer(DataInputStream from) throws IOException {
+        int ended = from.readUnsignedByte();
+        if (ended >= Kind.values().length) {
+            throw new IOException("no answer");
+        }
+        Kind kind = Kind.values()[ended];
+        int code = from.readInt();
+        long fuel = from.readLong();
+        byte[] output = from.readNBytes(from.readInt());
+        byte[] said = from.readNBytes(Math.min(SAID_MAX, from.readInt()));
+        return new Outcome(kind, code, fuel, output, new String(said, StandardCharsets.UTF_8));
+    }
+
+    private Outcome over(Running child, Kind kind, String why) {
+        synchronized (lock) {
+            running = null;
+        }
+        child.process.destroyForcibly();
+        return none(kind, why);
+    }
+
+    /** Why a process has ended by itself. */
+    private static String reason(Running child) {
+        int exit = -1;
+        try {
+            exit = child.process.waitFor(5, TimeUnit.SECONDS) ? child.process.exitValue() : -1;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        // What the JVM ends with when its memory is not enough.
+        return exit == 3 ? "its process had too little memory" : "its process was killed";
+    }
+
+    private static Outcome none(Kind kind, String why) {
+        return new Outcome(kind, -1, 0, new byte[0], why);
+    }
+
+    /** A new process; null where there is to be none any more. */
+    private @Nullable Running begun() throws IOException {
+        synchronized (lock) {
+            if (closed) {
+                return null;
+            }
+            Process process = start();
+            running = new Running(
+                    process,
+                    new DataInputStream(new BufferedInputStream(process.getInputStream())),
+                    new DataOutputStream(new BufferedOutputStream(process.getOutputStream())));
+            return running;
+        }
+    }
+
+    /** Has the program compiled; why that cannot be done, or empty. */
+    private String prepared(Running child) throws IOException {
+        child.to.writeInt(program.length);
+        child.to.write(program);
+        child.to.flush();
+        String why = child.from.readUTF();
+        return why.substring(0, Math.min(why.length(), REFUSAL_MAX));
+    }
+
+    private Process start() throws IOException {
+        // A memory that grows is there twice for a moment, a result up to four times.
+        long heap = HEAP_BYTES + 2 * limits.memoryBytes() + 4L * limits.outputBytes();
+        // Whoever sits at the computer comes first.
+        List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
+        command.addAll(List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-Xmx" + (heap >> 20) + "m",
+                "-XX:+UseSerialGC",
+                // All else is for the memory, which is one array.
+                "-XX:MaxNewSize=" + (YOUNG_BYTES >> 20) + "m",
+                "-XX:MaxMetaspaceSize=128m",
+                "-XX:ReservedCodeCacheSize=64m",
+                "-XX:+ExitOnOutOfMemoryError",
+                // Its last words are no answer.
+                "-XX:+DisplayVMOutputToStderr",
+                // Programs have long functions, which would never be compiled.
+                "-XX:-DontCompileHugeMethods"));
+        String modules = System.getProperty("jdk.module.path", "");
+        String classes = System.getProperty("java.class.path", "");
+        if (classes.isEmpty()) {
+            command.addAll(List.of("-p", modules, "-m", "dev.starling.compute/" + EngineMain.class.getName()));
+        } else {
+            command.addAll(List.of(
+                    "-cp",
+                    modules.isEmpty() ? classes : classes + System.getProperty("path.separator") + modules,
+                    EngineMain.class.getName()));
+        }
+        try {
+            return start(command);
+        } catch (IOException noSuchProgram) {
+            return start(command.subList(3, command.size()));
+        }
+    }
+
+    private static Process start(List<String> command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().clear();
+        builder.redirectError(ProcessBuilder.Redirect.DISCARD);
+        return builder.start();
+    }
+
+    /** Ends the process, whatever it does, from any thread; there is no other one. */
+    @Override
+    public void close() {
+        synchronized (lock) {
+            closed = true;
+            if (running != null) {
+                running.process.destroyForcibly();
+                running = null;
+            }
+        }
+    }
+}

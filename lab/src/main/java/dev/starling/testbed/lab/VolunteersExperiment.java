@@ -1,0 +1,324 @@
+package dev.starling.testbed.lab;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Machine;
+import dev.starling.core.OverlayInput;
+import dev.starling.core.OverlayOutput;
+import dev.starling.sim.crowd.Crowd;
+import dev.starling.sim.crowd.CrowdWatch;
+import dev.starling.sim.crowd.Links;
+import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.work.Answer;
+import dev.starling.work.JobMachine;
+import dev.starling.work.WorkCommand;
+import dev.starling.work.WorkEvent;
+import dev.starling.work.WorkMessage;
+import dev.starling.work.WorkRules;
+import dev.starling.work.WorkerMachine;
+import dev.starling.work.Workers;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job lent out to volunteers, some of whom lie. Units and computers differ by up to three times; all liars give the same wrong answer
+ * for a unit, which is the worst that they can do. The submitter's own computer is one more worker. Numbers:
+ *
+ * <ul>
+ *   <li>{@code wrong}: the share of units with a wrong result in the end; {@code missing}: of those without any;
+ *   <li>{@code perLiar}: wrong results for each liar; {@code perAnswer}: for each answer of a liar;
+ *   <li>{@code computations}: begun for each unit;
+ *   <li>{@code time}: as a multiple of what the workers need when each unit is computed once and nobody ever waits;
+ *   <li>{@code caught}: liars who get nothing more; {@code banished}: honest workers for whom that holds.
+ * </ul>
+ *
+ * @param workers at any time; whoever goes has a successor
+ * @param seconds that a unit takes on average
+ * @param churn the share of workers that goes in an hour, without a word
+ */
+public record VolunteersExperiment(WorkRules rules, int workers, int units, double seconds, Liars liars, double churn)
+        implements Experiment {
+    private static final int SUBMITTER = 0;
+    private static final int OWN = 1;
+    private static final int FIRST = 2;
+    private static final double SECOND_TICKS = 1e9 / Crowd.TICK_NS;
+    private static final double HOUR_TICKS = 3600 * SECOND_TICKS;
+    private static final double GOLDEN = (Math.sqrt(5) - 1) / 2;
+    private static final Answer TRUTH = new Answer(Bytes.of((byte) 0), 1);
+    private static final Answer LIE = new Answer(Bytes.of((byte) 1), 1);
+
+    /** When liars lie. */
+    public enum Lies {
+        /** Whatever the submitter thinks of them. */
+        ANY_TIME,
+        /** Only in what they got while nobody checks most of what they say. */
+        WHEN_TRUSTED,
+        /** Where another one of them has the same unit. */
+        TOGETHER
+    }
+
+    /**
+     * Workers that give wrong answers.
+     *
+     * @param share of the workers
+     * @param lying the share of their answers that is wrong, where they lie
+     */
+    public record Liars(double share, double lying, Lies lies) {
+        /** Everybody is honest. */
+        public static final Liars NONE = new Liars(0, 1, Lies.ANY_TIME);
+
+        public Liars {
+            if (!(share >= 0 && share < 1) || !(lying >= 0 && lying <= 1)) {
+                throw new IllegalArgumentException(
+                        "liars take a share from 0 to below 1, and one of lies from 0 to 1, not " + share + ", "
+                                + lying);
+            }
+        }
+    }
+
+    /** How results are checked, by name: see {@link #rules(String)}. */
+    private static final Map<String, WorkRules> RULES = Map.of(
+            "one", plain(1, WorkRules.Alone.NOBODY),
+            "two", plain(2, WorkRules.Alone.NOBODY),
+            "three", plain(3, WorkRules.Alone.NOBODY),
+            "boinc", plain(2, WorkRules.Alone.STREAK),
+            "trust", WorkRules.DEFAULT);
+
+    /** The first so many that agree are right, whatever is known of them. */
+    private static WorkRules plain(int copies, WorkRules.Alone alone) {
+        WorkRules usual = WorkRules.DEFAULT;
+        return new WorkRules(copies, alone, 0, usual.trustedAfter(), false, usual.tries(), usual.silence());
+    }
+
+    /**
+     * One, two or three results that agree; boinc, its adaptive replication; trust, which is what Starling does.
+     *
+     * @throws IllegalArgumentException for another word
+     */
+    public static WorkRules rules(String name) {
+        WorkRules found = RULES.get(name);
+        if (found == null) {
+            throw new IllegalArgumentException(
+                    "results are checked by one, two, three, boinc or trust, not \"" + name + "\"");
+        }
+        return found;
+    }
+
+    /**
+     * From words and numbers; null stands for the default.
+     *
+     * @param lies any-time, when-trusted or together
+     */
+    public static VolunteersExperiment of(
+            String check,
+            int workers,
+            @Nullable Integer units,
+            @Nullable Double seconds,
+            @Nullable Double liars,
+            @Nullable Double lying,
+            String lies,
+            @Nullable Double churn) {
+        for (Lies one : Lies.values()) {
+            if (one.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(lies)) {
+                return new VolunteersExperiment(
+                        rules(check),
+                        workers,
+                        units == null ? 50 * workers : units,
+                        seconds == null ? 60 : seconds,
+                        new Liars(liars == null ? 0 : liars, lying == null ? 1 : lying, one),
+                        churn == null ? 0 : churn);
+            }
+        }
+        throw new IllegalArgumentException("liars lie any-time, when-trusted or together, not \"" + lies + "\"");
+    }
+
+    public VolunteersExperiment {
+        if (workers < 1
+                || workers > 10_000
+                || units < 1
+                || units > 1_000_000
+                || !(seconds >= 0.1 && seconds <= 86_400)
+                || !(churn >= 0 && churn <= 10)) {
+            throw new IllegalArgumentException(
+                    "volunteers take 1 to 10,000 workers, 1 to 1,000,000 units of 0.1 s to a day,"
+                            + " and churn from 0 to 10 an hour, not " + workers + ", " + units + ", " + seconds + ", "
+                            + churn);
+        }
+    }
+
+    @Override
+    public Outcome run(long seed) {
+        return new Run(seed).outcome(seed);
+    }
+
+    /** Something that happens at a tick. */
+    private record Due(int tick, long order, int peer, int unit) {
+        static final int LEAVES = -1;
+    }
+
+    private final class Run implements CrowdWatch<WorkMessage, WorkEvent>, Workers {
+        private final SplittableRandom random;
+        private final JobMachine job;
+        private final Crowd<WorkMessage, WorkCommand, WorkEvent> crowd;
+        private final PriorityQueue<Due> due =
+                new PriorityQueue<>(Comparator.comparingInt(Due::tick).thenComparingLong(Due::order));
+        private final int peers;
+        private final double[] speeds;
+        private final BitSet liar = new BitSet();
+        private final double[] work = new double[units];
+        private final BitSet wrong = new BitSet();
+        /** Units that somebody got when he was trusted. */
+        private final Set<Long> hardlyChecked = new HashSet<>();
+
+        private int next;
+        private long order;
+        private long begun;
+        private int caught;
+        private int banished;
+        private int missing;
+        private int finishedAt;
+        private long byLiars;
+
+        Run(long seed) {
+            RunSeeds seeds = new RunSeeds(seed);
+            random = seeds.roles();
+            // Room for whoever comes in four times the ideal time.
+            double hours = 4.0 * units * seconds / workers / 3600 + 1;
+            peers = FIRST + workers + (int) Math.ceil(workers * churn * hours);
+            double begins = random.nextDouble();
+            speeds = new double[peers];
+            for (int peer = OWN; peer < peers; peer++) {
+                speeds[peer] = 0.5 + random.nextDouble();
+                // Of each hundred the same share, wherever it begins.
+                liar.set(peer, peer >= FIRST && (peer * GOLDEN + begins) % 1 < liars.share());
+            }
+            for (int unit = 0; unit < units; unit++) {
+                work[unit] = seconds * SECOND_TICKS * (0.5 + random.nextDouble());
+            }
+            job = new JobMachine(rules, units, this);
+            crowd = new Crowd<>(seeds, peers, new Links(0, 10, 100), this::machine, this);
+        }
+
+        private Machine<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> machine(
+                int peer) {
+            return peer == SUBMITTER ? job : new WorkerMachine();
+        }
+
+        Outcome outcome(long seed) {
+            double all = 0;
+            for (int peer = OWN; peer < FIRST + workers; peer++) {
+                all += speeds[peer];
+            }
+            double ideal = 0;
+            for (double one : work) {
+                ideal += one / all;
+            }
+            for (next = OWN; next < FIRST + workers; ) {
+                comes();
+            }
+            int step = Math.max(1, (int) (seconds * SECOND_TICKS / 3));
+            int last = (int) Math.min(Integer.MAX_VALUE - step, 10 * ideal + 10 * HOUR_TICKS);
+            while (finishedAt == 0 && crowd.tick() < last) {
+                // Nothing that begins on the way is done before the end of such a step.
+                int until = crowd.tick() + step;
+                crowd.runTo(due.isEmpty() ? until : Math.min(until, due.peek().tick()));
+                while (!due.isEmpty() && due.peek().tick() <= crowd.tick()) {
+                    happens(due.poll());
+                }
+            }
+            return new Outcome(seed)
+                    .with("wrong", (double) wrong.cardinality() / units)
+                    .with("missing", (double) (missing + job.left()) / units)
+                    .with(
+                            "perLiar",
+                            (double) wrong.cardinality()
+                                    / Math.max(1, liar.get(0, next).cardinality()))
+                    .with("perAnswer", (double) wrong.cardinality() / Math.max(1, byLiars))
+                    .with("computations", (double) begun / units)
+                    .with("time", (finishedAt == 0 ? Double.NaN : finishedAt) / ideal)
+                    .with("caught", caught)
+                    .with("banished", banished);
+        }
+
+        private void comes() {
+            int peer = next++;
+            crowd.command(peer, new WorkCommand.Cores(1));
+            crowd.feed(peer, new OverlayInput.LinkUp<>(SUBMITTER));
+            if (churn > 0 && peer >= FIRST) {
+                double stays = -Math.log(1 - random.nextDouble()) / churn * HOUR_TICKS;
+                if (stays < Integer.MAX_VALUE / 2.0) {
+                    due.add(new Due(crowd.tick() + (int) stays, order++, peer, Due.LEAVES));
+                }
+            }
+        }
+
+        private void happens(Due one) {
+            if (one.unit() == Due.LEAVES) {
+                crowd.kill(one.peer());
+                if (next < peers) {
+                    comes();
+                }
+            } else if (crowd.alive(one.peer())) {
+                boolean byLiar = liar.get(one.peer());
+                byLiars += byLiar ? 1 : 0;
+                Answer answer = byLiar && lies(one.peer(), one.unit()) ? LIE : TRUTH;
+                crowd.command(one.peer(), new WorkCommand.Computed(SUBMITTER, one.unit(), answer));
+            }
+        }
+
+        private boolean lies(int peer, int unit) {
+            boolean now = switch (liars.lies()) {
+                case ANY_TIME -> true;
+                case WHEN_TRUSTED -> hardlyChecked.remove((long) peer * units + unit);
+                case TOGETHER -> job.parts(unit).stream().anyMatch(other -> other != peer && liar.get(other));
+            };
+            return now && random.nextDouble() < liars.lying();
+        }
+
+        @Override
+        public boolean isOwn(int worker) {
+            return worker == OWN;
+        }
+
+        @Override
+        public long place(int worker) {
+            return worker;
+        }
+
+        @Override
+        public void sent(int from, int to, WorkMessage message) {
+            if (liars.lies() == Lies.WHEN_TRUSTED && message instanceof WorkMessage.Lease lease && job.trusts(to)) {
+                hardlyChecked.add((long) to * units + lease.unit());
+            }
+        }
+
+        @Override
+        public void event(int peer, int tick, WorkEvent event) {
+            switch (event) {
+                case WorkEvent.Begin begin -> {
+                    begun++;
+                    int takes = (int) Math.ceil(work[begin.unit()] / speeds[peer]);
+                    due.add(new Due(tick + takes, order++, peer, begin.unit()));
+                }
+                case WorkEvent.Settled settled ->
+                    wrong.set(settled.unit(), !settled.answer().equals(TRUTH));
+                case WorkEvent.Reopened reopened -> wrong.clear(reopened.unit());
+                case WorkEvent.Caught one -> {
+                    caught += liar.get(one.worker()) ? 1 : 0;
+                    banished += liar.get(one.worker()) ? 0 : 1;
+                }
+                case WorkEvent.GivenUp unit -> missing++;
+                case WorkEvent.Finished finished -> finishedAt = tick;
+                case WorkEvent.Disputed disputed -> {}
+                case WorkEvent.Stop stop -> {}
+                case WorkEvent.Credited credited -> {}
+            }
+        }
+    }
+}

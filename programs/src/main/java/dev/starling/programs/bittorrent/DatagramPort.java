@@ -1,0 +1,151 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.dht.DhtMachine;
+import dev.starling.bittorrent.dht.DhtNews;
+import dev.starling.bittorrent.dht.DhtWish;
+import dev.starling.bittorrent.utp.TorrentPort;
+import dev.starling.bittorrent.utp.UtpNews;
+import dev.starling.bittorrent.utp.UtpWish;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkLoop;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+
+/** The port for datagrams: byte streams with those who cannot be reached otherwise, and this program's place in the distributed table. */
+final class DatagramPort implements AutoCloseable {
+    private static final int DATAGRAM_BYTES_MAX = 2_048;
+
+    private final DatagramDriver datagrams;
+    private final DatagramRun<TorrentPort.Wish> run;
+    private final LinkLoop loop;
+    private final LinkAcceptor accepted;
+    private final BiConsumer<Bytes, List<Endpoint>> found;
+    private final AtomicInteger answers = new AtomicInteger();
+    private final AtomicInteger dialed = new AtomicInteger();
+    /** On the loop only. */
+    private final Map<Integer, UtpLink> links = new HashMap<>();
+
+    private final Map<Integer, Attempt> attempts = new HashMap<>();
+
+    private record Attempt(LinkAcceptor connected, Dialing.Failure failure) {}
+
+    /**
+     * Opens it.
+     *
+     * @param loop where its streams live
+     * @param accepted takes the streams of others
+     * @param found takes peers of a swarm that the table knows
+     */
+    DatagramPort(
+            World world,
+            Endpoint at,
+            boolean dht,
+            boolean privateAddresses,
+            LinkLoop loop,
+            LinkAcceptor accepted,
+            BiConsumer<Bytes, List<Endpoint>> found) {
+        this.loop = loop;
+        this.accepted = accepted;
+        this.found = found;
+        byte[] chance = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
+        datagrams = world.datagrams();
+        DhtMachine table = new DhtMachine(Bytes.of(chance, 0, 20), Bytes.of(chance), privateAddresses);
+        run = datagrams.open(new DatagramJob<>(
+                "torrents", new TorrentPort(table, dht), List.of(at), DATAGRAM_BYTES_MAX, this::told, broken -> {}));
+        run.begin();
+    }
+
+    private void told(TorrentPort.News news) {
+        switch (news) {
+            case TorrentPort.News.Table(DhtNews.Found(Bytes infoHash, List<Endpoint> peers)) ->
+                found.accept(infoHash, peers);
+            case TorrentPort.News.Table(DhtNews.Over over) -> answers.set(over.asked());
+            case TorrentPort.News.Stream(UtpNews event) -> loop.execute(() -> stream(event));
+        }
+    }
+
+    void meet(List<Endpoint> nodes) {
+        run.command(new TorrentPort.Wish.Table(new DhtWish.Meet(nodes)));
+    }
+
+    void seek(Bytes infoHash, int port) {
+        run.command(new TorrentPort.Wish.Table(new DhtWish.Seek(infoHash, port)));
+    }
+
+    void forget(Bytes infoHash) {
+        run.command(new TorrentPort.Wish.Table(new DhtWish.Forget(infoHash)));
+    }
+
+    /** How many nodes have answered the last search. */
+    int answers() {
+        return answers.get();
+    }
+
+    /** Connects; one of the two is called on the loop. */
+    void dial(Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
+        loop.execute(() -> {
+            int number = dialed.incrementAndGet();
+            attempts.put(number, new Attempt(connected, failure));
+            say(new UtpWish.Dial(number, to));
+        });
+    }
+
+    boolean say(UtpWish wish) {
+        return run.command(new TorrentPort.Wish.Stream(wish));
+    }
+
+    private void stream(UtpNews event) {
+        switch (event) {
+            case UtpNews.Opened e -> {
+                Attempt attempt = attempts.remove(e.stream());
+                UtpLink link = new UtpLink(this, loop, e.stream(), run.local(0), e.with());
+                links.put(e.stream(), link);
+                link.serve((attempt == null ? accepted : attempt.connected()).accepted(link));
+            }
+            case UtpNews.Received e -> {
+                UtpLink link = links.get(e.stream());
+                if (link != null) {
+                    link.received(e.data());
+                }
+            }
+            case UtpNews.Sent e -> {
+                UtpLink link = links.get(e.stream());
+                if (link != null) {
+                    link.sent(e.bytes());
+                }
+            }
+            case UtpNews.Ended e -> {
+                UtpLink link = links.get(e.stream());
+                if (link != null) {
+                    link.ended();
+                }
+            }
+            case UtpNews.Closed e -> {
+                UtpLink link = links.remove(e.stream());
+                Attempt attempt = attempts.remove(e.stream());
+                if (link != null) {
+                    link.closed(e.code());
+                } else if (attempt != null) {
+                    attempt.failure().failed(e.code(), "no answer by uTP");
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        run.close();
+        datagrams.close();
+    }
+}

@@ -1,0 +1,423 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.swarm.TorrentConfig;
+import dev.starling.bittorrent.swarm.TorrentEvent;
+import dev.starling.bittorrent.swarm.TorrentInput;
+import dev.starling.bittorrent.swarm.TorrentMachine;
+import dev.starling.bittorrent.swarm.TorrentOutput;
+import dev.starling.bittorrent.wire.WireCodec;
+import dev.starling.bittorrent.wire.WireHandshake;
+import dev.starling.bittorrent.wire.WireMessage;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.programs.MachineRun;
+import dev.starling.transfer.Store;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One torrent that is fetched, or given to others. */
+public final class Torrent implements AutoCloseable {
+    /**
+     * How far it is.
+     *
+     * @param pieces in all; 0 while it is not known what the torrent is
+     * @param have those that are there and right
+     * @param looked at of what an earlier attempt has left
+     * @param haveBytes of contents that are there
+     * @param state as of the last second
+     */
+    public record Progress(
+            int pieces,
+            int have,
+            int looked,
+            long haveBytes,
+            TorrentEvent.State state,
+            int wrong,
+            List<Endpoint> banned) {}
+
+    private static final Duration WRITING = Duration.ofMillis(100);
+    private static final TorrentEvent.State NOTHING = new TorrentEvent.State(0, 0, 0, 0, 0);
+
+    private final World world;
+    private final Function<Metainfo, Store.Part> opens;
+    private final Dials dials;
+    private final MachineRun<TorrentInput, TorrentOutput> run;
+    private final Map<Integer, PeerLink> links = new ConcurrentHashMap<>();
+    private final Map<PeerLink, Integer> numbers = new ConcurrentHashMap<>();
+    private final Map<Integer, Serving> servings = new ConcurrentHashMap<>();
+    private final AtomicInteger nextNumber = new AtomicInteger();
+    private final Pending<Metainfo> described;
+    private final Pending<Integer> checked;
+    private final Pending<String> complete;
+    private final Pending<String> over;
+    private final Pending<Boolean> announced;
+    /** Whether all was there at the beginning, which is no download that trackers would count. */
+    private volatile boolean wholeBefore;
+
+    private final Consumer<Torrent> completed;
+    private final Swarm swarm = new Swarm();
+    private final WebSeeds webSeeds;
+
+    private volatile @Nullable TorrentDisk disk;
+    private volatile @Nullable Metainfo torrent;
+    private volatile TorrentEvent.State state = NOTHING;
+    private volatile boolean closed;
+    private final BitSet have = new BitSet();
+    private final AtomicLong haveBytes = new AtomicLong();
+    private final AtomicInteger looked = new AtomicInteger();
+    private final AtomicInteger wrong = new AtomicInteger();
+    private final List<Endpoint> banned = new CopyOnWriteArrayList<>();
+
+    /** What connects it. */
+    interface Dials {
+        void dial(Torrent torrent, Endpoint at);
+
+        /** Somebody who takes part in the distributed table. */
+        void node(Endpoint at);
+
+        /** A part of what stands at an address of the web; waits for it. */
+        byte[] fetch(String address, long begin, int bytes);
+    }
+
+    /**
+     * Takes part from now on.
+     *
+     * @param opens makes room for the files, on a handler's thread
+     * @param completed told once when all is there
+     */
+    Torrent(
+            World world,
+            TorrentConfig config,
+            Bytes infoHash,
+            Bytes peerId,
+            RandomGenerator random,
+            Function<Metainfo, Store.Part> opens,
+            Dials dials,
+            Consumer<Torrent> completed) {
+        this.world = world;
+        this.opens = opens;
+        this.dials = dials;
+        this.completed = completed;
+        described = world.pending();
+        checked = world.pending();
+        complete = world.pending();
+        over = world.pending();
+        announced = world.pending();
+        run = new MachineRun<>(
+                world, new TorrentMachine(config, infoHash, peerId), new TorrentInput.Tick(), random, this::perform);
+        webSeeds = new WebSeeds(world, this::fetch, run::give);
+        run.start("a swarm");
+    }
+
+    /** As soon as what came before is written. */
+    private byte[] fetch(String address, long begin, int bytes) {
+        TorrentDisk files = disk;
+        while (files != null && files.isBehind() && !closed) {
+            world.<Boolean>pending().await(WRITING);
+        }
+        return dials.fetch(address, begin, bytes);
+    }
+
+    // ---- what it is told
+
+    /** What the torrent is. */
+    void describe(Metainfo known) {
+        world.spawn("looks at " + known.name(), () -> {
+            try {
+                open(known);
+            } catch (PeerException e) {
+                fail(e);
+            }
+        });
+    }
+
+    private void open(Metainfo known) {
+        if (!known.canBeFetched()) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "\"" + known.name()
+                            + "\" is a torrent of version 2 alone, whose hashes only its torrent file has, not a magnet link");
+        }
+        torrent = known;
+        described.complete(known);
+        TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), new Disk());
+        disk = opened;
+        BitSet there = opened.checkAll(_ -> looked.incrementAndGet());
+        synchronized (have) {
+            there.stream().forEach(piece -> {
+                have.set(piece);
+                haveBytes.addAndGet(known.bytesOf(piece));
+            });
+        }
+        wholeBefore = there.cardinality() == known.pieces();
+        checked.complete(there.cardinality());
+        run.give(new TorrentInput.Opened(known, there));
+        if (!wholeBefore) {
+            webSeeds.begin(known, nextNumber::getAndIncrement);
+        }
+    }
+
+    private void fail(PeerException why) {
+        described.fail(why);
+        checked.fail(why);
+        complete.fail(why);
+        over.fail(why);
+    }
+
+    /** @param own whether the user has named them */
+    public void found(List<Endpoint> peers, boolean own) {
+        run.give(new TorrentInput.Found(peers, own));
+    }
+
+    /** A tracker has been told, or could not be. */
+    void announced() {
+        announced.complete(true);
+    }
+
+    void notReached(Endpoint at) {
+        run.give(new TorrentInput.NotReached(at));
+    }
+
+    /** A connection that speaks of this torrent. */
+    PeerLink.Swarm linked(PeerLink link, Endpoint at, boolean dialed, WireHandshake theirs) {
+        int number = nextNumber.getAndIncrement();
+        links.put(number, link);
+        numbers.put(link, number);
+        run.give(new TorrentInput.Linked(number, at, dialed, theirs));
+        return swarm;
+    }
+
+    private final class Swarm implements PeerLink.Swarm {
+        private int number(PeerLink link) {
+            return numbers.getOrDefault(link, -1);
+        }
+
+        @Override
+        public void received(PeerLink link, WireMessage message) {
+            run.give(new TorrentInput.Received(number(link), message));
+        }
+
+        @Override
+        public void served(PeerLink link, int bytes) {
+            run.give(new TorrentInput.Served(number(link), bytes));
+        }
+
+        @Override
+        public boolean isBehind(PeerLink link) {
+            TorrentDisk known = disk;
+            return known != null && known.holdsBack(link);
+        }
+
+        @Override
+        public void closed(PeerLink link) {
+            Integer number = numbers.remove(link);
+            if (number != null) {
+                links.remove(number);
+                servings.remove(number);
+                run.give(new TorrentInput.Unlinked(number));
+            }
+        }
+    }
+
+    private final class Disk implements TorrentDisk.Watch {
+        @Override
+        public void checked(int piece, boolean right) {
+            run.give(new TorrentInput.Checked(piece, right));
+        }
+
+        @Override
+        public void broken(PeerException why) {
+            fail(why);
+            close();
+        }
+    }
+
+    // ---- what the machine wants
+
+    private void perform(TorrentOutput output) {
+        TorrentDisk files = disk;
+        switch (output) {
+            case TorrentOutput.Send out -> {
+                PeerLink to = links.get(out.peer());
+                if (to != null) {
+                    to.send(WireCodec.encode(out.message()), 0);
+                } else {
+                    webSeeds.said(out.peer(), out.message());
+                }
+            }
+            case TorrentOutput.Serve out ->
+                servings.computeIfAbsent(out.peer(), Serving::new).add(out.block());
+            case TorrentOutput.Write out -> {
+                if (files != null) {
+                    files.write(out.data());
+                }
+            }
+            case TorrentOutput.Check out -> {
+                if (files != null) {
+                    files.check(out.piece());
+                }
+            }
+            case TorrentOutput.Dial out -> dials.dial(this, out.at());
+            case TorrentOutput.Drop out -> {
+                webSeeds.drop(out.peer());
+                PeerLink gone = links.remove(out.peer());
+                if (gone != null) {
+                    numbers.remove(gone);
+                    gone.abort();
+                }
+            }
+            case TorrentOutput.Notify out -> told(out.event());
+        }
+    }
+
+    private void told(TorrentEvent event) {
+        switch (event) {
+            case TorrentEvent.Described e -> describe(e.torrent());
+            case TorrentEvent.Useless e -> fail(new PeerException(PeerException.Code.PROTOCOL, e.reason()));
+            case TorrentEvent.Got e -> {
+                Metainfo known = torrent;
+                synchronized (have) {
+                    have.set(e.piece());
+                }
+                haveBytes.addAndGet(known == null ? 0 : known.bytesOf(e.piece()));
+            }
+            case TorrentEvent.Complete e -> {
+                TorrentDisk files = disk;
+                if (files != null) {
+                    files.finish(complete::complete);
+                    // Trackers count who has fetched it (BEP 3).
+                    if (!wholeBefore) {
+                        completed.accept(this);
+                    }
+                }
+            }
+            case TorrentEvent.Wrong e -> wrong.incrementAndGet();
+            case TorrentEvent.Banned e -> banned.add(e.peer());
+            case TorrentEvent.DhtNode e -> dials.node(e.at());
+            case TorrentEvent.State e -> state = e;
+        }
+    }
+
+    /** Blocks that one peer gets: read by a handler of the world, so that a slow disk holds up nobody else. */
+    private final class Serving {
+        private final int peer;
+        private final ArrayDeque<WireMessage.Block> blocks = new ArrayDeque<>();
+        private boolean working;
+
+        Serving(int peer) {
+            this.peer = peer;
+        }
+
+        void add(WireMessage.Block block) {
+            synchronized (blocks) {
+                blocks.add(block);
+                if (working) {
+                    return;
+                }
+                working = true;
+            }
+            world.spawn("serves a peer", this::work);
+        }
+
+        private void work() {
+            while (true) {
+                WireMessage.Block next;
+                synchronized (blocks) {
+                    next = blocks.poll();
+                    if (next == null) {
+                        working = false;
+                        return;
+                    }
+                }
+                TorrentDisk files = disk;
+                PeerLink to = links.get(peer);
+                byte[] data = files == null || to == null ? null : files.data(next);
+                if (data != null && to != null) {
+                    to.send(data, next.length());
+                } else {
+                    run.give(new TorrentInput.Served(peer, next.length()));
+                }
+            }
+        }
+    }
+
+    // ---- for people
+
+    /** What it is; fails where peers tell nonsense, or there is no room for the files. */
+    public Pending<Metainfo> described() {
+        return described;
+    }
+
+    /** How many pieces were there at the beginning, once they have been looked at. */
+    public Pending<Integer> checked() {
+        return checked;
+    }
+
+    /** When all is there: where. */
+    public Pending<String> complete() {
+        return complete;
+    }
+
+    /** Fails with the reason when it cannot go on, also after all was there: files that change are not given to anybody. */
+    public Pending<String> over() {
+        return over;
+    }
+
+    /** Once others can learn of us from a tracker, or it has not answered, or there is none. */
+    public Pending<Boolean> known() {
+        return announced;
+    }
+
+    public Progress progress() {
+        Metainfo known = torrent;
+        int count;
+        synchronized (have) {
+            count = have.cardinality();
+        }
+        return new Progress(
+                known == null ? 0 : known.pieces(),
+                count,
+                looked.get(),
+                haveBytes.get(),
+                state,
+                wrong.get(),
+                List.copyOf(banned));
+    }
+
+    /** What is known of it. */
+    public Optional<Metainfo> torrent() {
+        return Optional.ofNullable(torrent);
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        run.close();
+        webSeeds.close();
+        links.values().forEach(PeerLink::abort);
+        TorrentDisk files = disk;
+        if (files != null) {
+            files.close();
+        }
+    }
+}

@@ -1,0 +1,289 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.Magnet;
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.swarm.TorrentConfig;
+import dev.starling.bittorrent.wire.WireHandshake;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.transfer.Store;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Takes part in the swarms of torrents, by one port. */
+public final class TorrentClient implements AutoCloseable {
+    /** As other programs do, the first letters say which program it is. */
+    private static final String PROGRAM = "-SG0100-";
+
+    private static final int PEER_ID_BYTES = 20;
+
+    private final World world;
+    private final TorrentConfig config;
+    private final LinkDriver links;
+    private final Endpoint listening;
+    private final SplittableRandom random;
+    private final Bytes peerId;
+    private final Trackers trackers;
+    private final Map<Bytes, Torrent> torrents = new ConcurrentHashMap<>();
+    private final DatagramPort port;
+
+    private TorrentClient(World world, Multiaddr listen, TorrentConfig config) {
+        this.world = world;
+        // What nobody else knows, and a simulation repeats.
+        byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
+        random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
+        peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
+        links = world.links();
+        try {
+            listening = links.listen(listen, link -> PeerLink.accepted(link, new Visitor()))
+                    .addresses()
+                    .getFirst()
+                    .endpoint()
+                    .orElseThrow();
+            this.config = config.at(listening.port());
+            port = new DatagramPort(
+                    world,
+                    new Endpoint(own(listen), listening.port()),
+                    config.dht(),
+                    config.privateAddresses(),
+                    links.home(),
+                    link -> PeerLink.accepted(link, new Visitor()),
+                    this::found);
+            trackers = new Trackers(world, links, own(listen), random.nextInt(), config.privateAddresses());
+        } catch (PeerException e) {
+            links.close();
+            throw e;
+        }
+    }
+
+    /** The address that was asked for, also where it stands for all. */
+    private static IpAddress own(Multiaddr listen) {
+        return listen.endpoint()
+                .map(Endpoint::ip)
+                .orElseThrow(() -> new PeerException(PeerException.Code.BAD_ADDRESS, listen + " has no IP address"));
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @param listen such as {@code /ip4/0.0.0.0/tcp/6881}
+     * @throws PeerException with CANNOT_BIND
+     */
+    public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {
+        return new TorrentClient(world, listen, config);
+    }
+
+    /** Where it is reached. */
+    public Endpoint listening() {
+        return listening;
+    }
+
+    /**
+     * Takes part in a swarm.
+     *
+     * @param opens makes room for the files, or finds those that are there; on a handler's thread
+     */
+    public Torrent add(Metainfo torrent, Function<Metainfo, Store.Part> opens) {
+        Torrent made = add(torrent.infoHash(), opens, torrent.trackers());
+        // Only then is it known whether we want something or have everything, which is what trackers ask.
+        made.checked().onValue(_ -> trackers.begin(made));
+        made.describe(torrent);
+        return made;
+    }
+
+    /** The same with what only peers know in full. */
+    public Torrent add(Magnet magnet, Function<Metainfo, Store.Part> opens) {
+        Torrent made = add(
+                magnet.infoHash(),
+                opens,
+                magnet.trackers().stream().map(List::of).toList());
+        trackers.begin(made);
+        // Whoever wrote the link has named them, not the user.
+        made.found(magnet.peers(), false);
+        if (config.dht()) {
+            port.seek(magnet.infoHash(), 0);
+        }
+        return made;
+    }
+
+    private Torrent add(Bytes infoHash, Function<Metainfo, Store.Part> opens, List<List<String>> named) {
+        Torrent made = new Torrent(world, config, infoHash, peerId, random.split(), opens, dials, trackers::completed);
+        Torrent before = torrents.putIfAbsent(infoHash, made);
+        if (before != null) {
+            made.close();
+            return before;
+        }
+        trackers.follow(made, infoHash, peerId, config.port(), named);
+        if (config.dht()) {
+            // A torrent that only its trackers may tell of is known as such only when it has been described.
+            made.described().onValue(known -> {
+                if (known.secret()) {
+                    port.forget(infoHash);
+                } else {
+                    port.seek(infoHash, config.port());
+                }
+            });
+        }
+        return made;
+    }
+
+    /** Why trackers have not answered, the last reason of each; for people. */
+    public Map<String, String> trackerProblems() {
+        return trackers.problems();
+    }
+
+    private WireHandshake handshake(Bytes infoHash) {
+        return new WireHandshake(infoHash, peerId, true, true, config.dht());
+    }
+
+    private final Torrent.Dials dials = new Torrent.Dials() {
+        @Override
+        public void dial(Torrent torrent, Endpoint at) {
+            TorrentClient.this.dial(torrent, at);
+        }
+
+        @Override
+        public void node(Endpoint at) {
+            meet(List.of(at));
+        }
+
+        @Override
+        public byte[] fetch(String address, long begin, int bytes) {
+            return links.fetch(trackers.question(URI.create(address), bytes).part(begin, bytes));
+        }
+    };
+
+    private void found(Bytes infoHash, List<Endpoint> peers) {
+        Torrent torrent = torrents.get(infoHash);
+        if (torrent != null) {
+            torrent.found(peers, false);
+        }
+    }
+
+    /** Nodes of the distributed table to begin with. */
+    public void meet(List<Endpoint> nodes) {
+        if (config.dht()) {
+            port.meet(nodes);
+        }
+    }
+
+    /** How many nodes of the distributed table have answered the last search. */
+    public int dhtNodes() {
+        return port.answers();
+    }
+
+    private void dial(Torrent torrent, Endpoint at) {
+        Bytes infoHash = torrents.entrySet().stream()
+                .filter(one -> one.getValue() == torrent)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Bytes.EMPTY);
+        if (infoHash.isEmpty() || torrent.isClosed()) {
+            torrent.notReached(at);
+            return;
+        }
+        dial(torrent, at, infoHash, Way.PLAIN);
+    }
+
+    /** How somebody is talked to: one after the other, as long as he does not answer. */
+    private enum Way {
+        PLAIN,
+        /** Some talk to nobody else. */
+        DISGUISED,
+        /** Routers let datagrams in where they let no connection in. */
+        BY_DATAGRAMS
+    }
+
+    private void dial(Torrent torrent, Endpoint at, Bytes infoHash, Way way) {
+        if (way == Way.BY_DATAGRAMS) {
+            port.dial(at, link -> dialed(link, torrent, at, infoHash, way), (code, reason) -> torrent.notReached(at));
+        } else {
+            links.dial(
+                    Multiaddr.of(at, "tcp"),
+                    link -> dialed(link, torrent, at, infoHash, way),
+                    (code, reason) -> dial(torrent, at, infoHash, Way.BY_DATAGRAMS));
+        }
+    }
+
+    private LinkHandler dialed(Link link, Torrent torrent, Endpoint at, Bytes infoHash, Way way) {
+        PeerLink.Owner owner = new PeerLink.Owner() {
+            @Override
+            public @Nullable WireHandshake greeted(PeerLink from, WireHandshake theirs) {
+                return null;
+            }
+
+            @Override
+            public PeerLink.Swarm linked(PeerLink made, WireHandshake theirs) {
+                return torrent.linked(made, at, true, theirs);
+            }
+
+            @Override
+            public Collection<Bytes> infoHashes() {
+                return List.of();
+            }
+
+            @Override
+            public void failed(PeerLink gone) {
+                if (way == Way.BY_DATAGRAMS || gone.hasHeard()) {
+                    torrent.notReached(at);
+                } else {
+                    dial(torrent, at, infoHash, Way.values()[way.ordinal() + 1]);
+                }
+            }
+        };
+        return PeerLink.dialed(link, owner, handshake(infoHash), way != Way.PLAIN);
+    }
+
+    /** Somebody who has come to us. */
+    private final class Visitor implements PeerLink.Owner {
+        private @Nullable Torrent wanted;
+
+        @Override
+        public @Nullable WireHandshake greeted(PeerLink link, WireHandshake theirs) {
+            wanted = torrents.get(theirs.infoHash());
+            return wanted == null || wanted.isClosed() ? null : handshake(theirs.infoHash());
+        }
+
+        @Override
+        public PeerLink.Swarm linked(PeerLink link, WireHandshake theirs) {
+            Torrent torrent = wanted;
+            if (torrent == null) {
+                throw new IllegalArgumentException("no torrent");
+            }
+            Endpoint at = link.link().remoteAddress().endpoint().orElseThrow();
+            return torrent.linked(link, at, false, theirs);
+        }
+
+        @Override
+        public Collection<Bytes> infoHashes() {
+            return List.copyOf(torrents.keySet());
+        }
+
+        @Override
+        public void failed(PeerLink link) {}
+    }
+
+    /** Says goodbye to trackers, and ends. */
+    @Override
+    public void close() {
+        trackers.close();
+        torrents.values().forEach(Torrent::close);
+        port.close();
+        links.close();
+    }
+}

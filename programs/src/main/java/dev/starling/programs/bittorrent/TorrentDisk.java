@@ -1,0 +1,233 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.PieceHash;
+import dev.starling.bittorrent.wire.WireCodec;
+import dev.starling.bittorrent.wire.WireMessage;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.transfer.Store;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a torrent. One handler of the world writes what comes, in order, and checks what is whole; a piece whose blocks came one after the other is hashed on
+ * the way and not read again.
+ */
+final class TorrentDisk implements AutoCloseable {
+    /** What waits to be written before connections are held back, and when they may go on. */
+    private static final long BEHIND_BYTES = 16 << 20;
+
+    private static final long CAUGHT_UP_BYTES = 8 << 20;
+    private static final int READ_BYTES = 1 << 20;
+
+    /** Told on the handler's thread. */
+    interface Watch {
+        void checked(int piece, boolean right);
+
+        /** Files cannot be written or read: the reason, for people. */
+        void broken(PeerException why);
+    }
+
+    private final World world;
+    private final Metainfo torrent;
+    private final Store.Part files;
+    private final TorrentRow row;
+    private final Watch watch;
+    /** What is to be done, in order. */
+    private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
+
+    private boolean working;
+    private long waitingBytes;
+    private final List<PeerLink> heldBack = new ArrayList<>();
+
+    /** Hashes of pieces whose blocks came one after the other so far. */
+    private final Map<Integer, Chain> chains = new HashMap<>();
+
+    private static final class Chain {
+        final PieceHash hash;
+        int next;
+
+        Chain(PieceHash hash) {
+            this.hash = hash;
+        }
+    }
+
+    TorrentDisk(World world, Metainfo torrent, Store.Part files, Watch watch) {
+        this.world = world;
+        this.torrent = torrent;
+        this.files = files;
+        this.watch = watch;
+        row = new TorrentRow(torrent);
+    }
+
+    private void later(Runnable job, int bytes) {
+        synchronized (jobs) {
+            jobs.add(job);
+            waitingBytes += bytes;
+            if (working) {
+                return;
+            }
+            working = true;
+        }
+        world.spawn("files of " + torrent.name(), this::work);
+    }
+
+    private void work() {
+        while (true) {
+            Runnable job;
+            synchronized (jobs) {
+                job = jobs.poll();
+                if (job == null) {
+                    working = false;
+                    return;
+                }
+            }
+            try {
+                job.run();
+            } catch (PeerException e) {
+                watch.broken(e);
+            }
+        }
+    }
+
+    private void done(int bytes) {
+        List<PeerLink> further = List.of();
+        synchronized (jobs) {
+            waitingBytes -= bytes;
+            if (waitingBytes < CAUGHT_UP_BYTES && !heldBack.isEmpty()) {
+                further = List.copyOf(heldBack);
+                heldBack.clear();
+            }
+        }
+        further.forEach(PeerLink::resume);
+    }
+
+    /** Whether more waits to be written than should. */
+    boolean isBehind() {
+        synchronized (jobs) {
+            return waitingBytes >= BEHIND_BYTES;
+        }
+    }
+
+    /** The same; the link is resumed later. */
+    boolean holdsBack(PeerLink link) {
+        synchronized (jobs) {
+            if (waitingBytes < BEHIND_BYTES) {
+                return false;
+            }
+            heldBack.add(link);
+            return true;
+        }
+    }
+
+    void write(WireMessage.Data data) {
+        later(
+                () -> {
+                    try {
+                        hash(data);
+                        long position = (long) data.piece() * torrent.pieceBytes() + data.begin();
+                        row.of(
+                                position,
+                                data.length(),
+                                (at, offset, length) -> files.write(at, data.bytes(), data.offset() + offset, length));
+                    } finally {
+                        done(data.length());
+                    }
+                },
+                data.length());
+    }
+
+    private void hash(WireMessage.Data data) {
+        Chain chain = data.begin() == 0 ? new Chain(torrent.hashOf(data.piece())) : chains.get(data.piece());
+        if (chain != null && chain.next == data.begin()) {
+            chain.hash.update(data.bytes(), data.offset(), data.length());
+            chain.next += data.length();
+            chains.put(data.piece(), chain);
+        }
+    }
+
+    /** After all that was written before. */
+    void check(int piece) {
+        later(
+                () -> {
+                    Chain chain = chains.remove(piece);
+                    boolean right = (chain != null && chain.next == torrent.bytesOf(piece))
+                            ? torrent.isPiece(piece, chain.hash.end().shared())
+                            : isRight(piece, new byte[READ_BYTES]);
+                    if (right) {
+                        files.has(piece);
+                    }
+                    watch.checked(piece, right);
+                },
+                0);
+    }
+
+    private boolean isRight(int piece, byte[] buffer) {
+        PieceHash hash = torrent.hashOf(piece);
+        int bytes = torrent.bytesOf(piece);
+        for (int at = 0; at < bytes; at += buffer.length) {
+            int count = Math.min(buffer.length, bytes - at);
+            read((long) piece * torrent.pieceBytes() + at, buffer, 0, count);
+            hash.update(buffer, 0, count);
+        }
+        return torrent.isPiece(piece, hash.end().shared());
+    }
+
+    /**
+     * Looks at what an earlier attempt has left.
+     *
+     * @param progress told of each piece that was looked at
+     */
+    BitSet checkAll(Consumer<Integer> progress) {
+        BitSet there = files.present();
+        there.clear(torrent.pieces(), Math.max(torrent.pieces(), there.length()));
+        BitSet right = new BitSet();
+        byte[] buffer = new byte[READ_BYTES];
+        for (int piece = there.nextSetBit(0); piece >= 0; piece = there.nextSetBit(piece + 1)) {
+            if (isRight(piece, buffer)) {
+                right.set(piece);
+            }
+            progress.accept(piece);
+        }
+        return right;
+    }
+
+    private void read(long position, byte[] into, int offset, int length) {
+        TorrentRow.clear(into, offset, length);
+        row.of(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
+    }
+
+    /** The message that gives a block; null where it cannot be read. */
+    byte @Nullable [] data(WireMessage.Block block) {
+        byte[] all = new byte[WireCodec.DATA_HEAD_BYTES + block.length()];
+        WireCodec.head(all, block.piece(), block.begin());
+        try {
+            read(
+                    (long) block.piece() * torrent.pieceBytes() + block.begin(),
+                    all,
+                    WireCodec.DATA_HEAD_BYTES,
+                    block.length());
+            return all;
+        } catch (PeerException e) {
+            watch.broken(e);
+            return null;
+        }
+    }
+
+    /** After all that was written before: the files take their names. */
+    void finish(Consumer<String> where) {
+        later(() -> where.accept(files.finish()), 0);
+    }
+
+    @Override
+    public void close() {
+        later(files::close, 0);
+    }
+}

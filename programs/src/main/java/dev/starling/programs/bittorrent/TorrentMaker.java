@@ -1,0 +1,97 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.Bencode;
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/** Makes torrents of files. */
+public final class TorrentMaker {
+    private static final int PIECE_BYTES_MIN = 16 << 10;
+    private static final int PIECE_BYTES_MAX = 16 << 20;
+    /** More pieces make a longer torrent, fewer ones take longer until they can be passed on. */
+    private static final int PIECES_WANTED = 1_500;
+
+    private static final int READ_BYTES = 1 << 20;
+
+    private TorrentMaker() {}
+
+    /** The length of pieces that suits so many bytes. */
+    public static int pieceBytes(long bytes) {
+        int piece = PIECE_BYTES_MIN;
+        while (piece < PIECE_BYTES_MAX && bytes / piece > PIECES_WANTED) {
+            piece *= 2;
+        }
+        return piece;
+    }
+
+    /**
+     * Reads all files.
+     *
+     * @param pieceBytes a power of two from 16 KiB on, as other programs want it
+     * @param secret whether peers are to be learned from its trackers only
+     * @param progress told how many bytes have been read
+     */
+    public static Metainfo make(
+            Contents contents, int pieceBytes, List<List<String>> trackers, boolean secret, LongConsumer progress) {
+        Listing listing = contents.listing();
+        if (listing.bytes() == 0) {
+            throw new IllegalArgumentException("there is nothing in " + listing.name());
+        }
+        Map<String, byte[]> info = new TreeMap<>();
+        info.put("name", Bencode.text(listing.name()));
+        info.put("piece length", Bencode.number(pieceBytes));
+        info.put("pieces", Bencode.bytes(hashes(contents, pieceBytes, progress)));
+        if (secret) {
+            info.put("private", Bencode.number(1));
+        }
+        if (listing.folder()) {
+            List<byte[]> files = new ArrayList<>();
+            for (Listing.Entry entry : listing.entries()) {
+                if (!entry.folder()) {
+                    files.add(Bencode.table(Map.of(
+                            "length",
+                            Bencode.number(entry.bytes()),
+                            "path",
+                            Bencode.list(Arrays.stream(entry.path().split("/"))
+                                    .map(Bencode::text)
+                                    .toList()))));
+                }
+            }
+            info.put("files", Bencode.list(files));
+        } else {
+            info.put("length", Bencode.number(listing.bytes()));
+        }
+        return Metainfo.ofInfo(Bytes.wrap(Bencode.table(info)), trackers);
+    }
+
+    private static Bytes hashes(Contents contents, int pieceBytes, LongConsumer progress) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        Hashes.Running hash = Hashes.Running.sha1();
+        byte[] block = new byte[Math.min(READ_BYTES, pieceBytes)];
+        long bytes = contents.listing().bytes();
+        int ofPiece = 0;
+        for (long at = 0; at < bytes; ) {
+            int count = (int) Math.min(block.length, bytes - at);
+            contents.read(at, block, 0, count);
+            hash.update(block, 0, count);
+            at += count;
+            ofPiece += count;
+            if (ofPiece == pieceBytes || at == bytes) {
+                all.writeBytes(hash.end().shared());
+                ofPiece = 0;
+            }
+            progress.accept(at);
+        }
+        return Bytes.wrap(all.toByteArray());
+    }
+}

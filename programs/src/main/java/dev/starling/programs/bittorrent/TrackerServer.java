@@ -1,0 +1,156 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.tracker.Announce;
+import dev.starling.bittorrent.tracker.HttpTracker;
+import dev.starling.bittorrent.tracker.TrackerTable;
+import dev.starling.bittorrent.tracker.UdpTrackerServer;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.programs.ByteLink;
+import dev.starling.tables.RateTable;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** A small tracker: tells the peers of swarms of each other, by HTTP and by datagrams at the same port. */
+public final class TrackerServer implements AutoCloseable {
+    private static final int SWARMS_MAX = 100_000;
+    private static final int PEERS_MAX = 5_000;
+    private static final int DATAGRAM_BYTES_MAX = 2_048;
+    private static final int QUESTION_BYTES_MAX = 8 << 10;
+    private static final int ASKING_MAX = 100_000;
+    /** From one address, which many may share. */
+    private static final int QUESTIONS_PER_SECOND = 20;
+
+    private static final int QUESTIONS_AT_ONCE = 500;
+
+    private final World world;
+    private final TrackerTable table = new TrackerTable(SWARMS_MAX, PEERS_MAX);
+    private final RateTable<IpAddress> rates = RateTable.perSecond(QUESTIONS_PER_SECOND, QUESTIONS_AT_ONCE, ASKING_MAX);
+    private final SplittableRandom random;
+    private final LinkDriver links;
+    private final DatagramDriver datagrams;
+    private final DatagramRun<Void> udp;
+    private final Endpoint at;
+    private long answered;
+    private long refused;
+
+    private TrackerServer(World world, Endpoint listen) {
+        this.world = world;
+        byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
+        random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
+        links = world.links();
+        datagrams = world.datagrams();
+        try {
+            at = links.listen(Multiaddr.of(listen, "tcp"), link -> ByteLink.begin(link, new Asked()))
+                    .addresses()
+                    .getFirst()
+                    .endpoint()
+                    .orElseThrow();
+            udp = datagrams.open(new DatagramJob<>(
+                    "tracker",
+                    new UdpTrackerServer(this::announce, Bytes.of(secret)),
+                    List.of(new Endpoint(listen.ip(), at.port())),
+                    DATAGRAM_BYTES_MAX,
+                    event -> {},
+                    broken -> {}));
+            udp.begin();
+        } catch (PeerException e) {
+            datagrams.close();
+            links.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @throws PeerException with CANNOT_BIND
+     */
+    public static TrackerServer open(World world, Endpoint listen) {
+        return new TrackerServer(world, listen);
+    }
+
+    public Endpoint listening() {
+        return at;
+    }
+
+    /** For people. */
+    public synchronized String status() {
+        return table.swarms() + (table.swarms() == 1 ? " swarm, " : " swarms, ") + answered
+                + (answered == 1 ? " announcement answered, " : " announcements answered, ") + refused + " refused";
+    }
+
+    private synchronized Announce.Answer announce(Announce asked, Endpoint from) {
+        long nowNs = world.elapsed().toNanos();
+        if (!rates.take(from.ip(), 1, nowNs)) {
+            refused++;
+            return new Announce.Answer(1800, 0, 0, List.of());
+        }
+        answered++;
+        return table.announce(asked, from.ip(), nowNs, random);
+    }
+
+    /** One question by HTTP. */
+    private final class Asked implements ByteLink.Talk {
+        @Override
+        public void received(ByteLink link, ByteBuffer data) {
+            String head = StandardCharsets.ISO_8859_1.decode(data.duplicate()).toString();
+            int end = head.indexOf("\r\n\r\n");
+            if (end < 0) {
+                if (head.length() > QUESTION_BYTES_MAX) {
+                    throw new IllegalArgumentException("too long");
+                }
+                return;
+            }
+            data.position(data.limit());
+            String[] line = head.substring(0, head.indexOf("\r\n")).split(" ", 3);
+            int question = line.length < 2 ? -1 : line[1].indexOf('?');
+            Endpoint from = link.link().remoteAddress().endpoint().orElseThrow();
+            if (!line[0].equals("GET")
+                    || question < 0
+                    || !line[1].substring(0, question).endsWith("/announce")) {
+                answer(link, "404 Not Found", "a tracker: ask /announce\n".getBytes(StandardCharsets.US_ASCII));
+                return;
+            }
+            byte[] answer;
+            try {
+                answer = HttpTracker.encode(announce(HttpTracker.asked(line[1].substring(question + 1)), from));
+            } catch (IllegalArgumentException e) {
+                answer = HttpTracker.refusal(String.valueOf(e.getMessage()));
+            }
+            answer(link, "200 OK", answer);
+        }
+
+        private static void answer(ByteLink link, String status, byte[] body) {
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            all.writeBytes(("HTTP/1.1 " + status + "\r\nContent-Type: text/plain\r\nContent-Length: " + body.length
+                            + "\r\nConnection: close\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII));
+            all.writeBytes(body);
+            link.send(all.toByteArray());
+            link.finish();
+        }
+
+        @Override
+        public void closed(ByteLink link) {}
+    }
+
+    @Override
+    public void close() {
+        udp.close();
+        datagrams.close();
+        links.close();
+    }
+}

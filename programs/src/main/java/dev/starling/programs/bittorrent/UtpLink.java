@@ -1,0 +1,115 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.utp.UtpWish;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A stream of uTP as any other. On its loop only. */
+final class UtpLink implements Link {
+    private final DatagramPort port;
+    private final LinkLoop loop;
+    private final int number;
+    private final Multiaddr local;
+    private final Multiaddr remote;
+    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    private @Nullable LinkHandler handler;
+
+    UtpLink(DatagramPort port, LinkLoop loop, int number, Endpoint local, Endpoint remote) {
+        this.port = port;
+        this.loop = loop;
+        this.number = number;
+        this.local = Multiaddr.of(local, "udp");
+        this.remote = Multiaddr.of(remote, "udp");
+    }
+
+    void serve(LinkHandler served) {
+        handler = served;
+    }
+
+    @Override
+    public LinkLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public Multiaddr localAddress() {
+        return local;
+    }
+
+    @Override
+    public Multiaddr remoteAddress() {
+        return remote;
+    }
+
+    @Override
+    public void write(ByteBuffer data) {
+        byte[] bytes = new byte[data.remaining()];
+        data.get(bytes);
+        written.writeBytes(bytes);
+    }
+
+    @Override
+    public void flush() {
+        if (written.size() > 0) {
+            say(new UtpWish.Write(number, written.toByteArray()));
+            written.reset();
+        }
+    }
+
+    private void say(UtpWish wish) {
+        if (!port.say(wish)) {
+            // Some of the stream would be missing.
+            port.say(new UtpWish.Abort(number));
+        }
+    }
+
+    @Override
+    public void finish() {
+        flush();
+        say(new UtpWish.Finish(number));
+    }
+
+    @Override
+    public void abort() {
+        port.say(new UtpWish.Abort(number));
+    }
+
+    @Override
+    public void reading(boolean wanted) {
+        say(new UtpWish.Reading(number, wanted));
+    }
+
+    // ---- what the stream tells
+
+    void received(byte[] data) {
+        if (handler != null) {
+            handler.received(ByteBuffer.wrap(data));
+            handler.pause();
+        }
+    }
+
+    void sent(int bytes) {
+        if (handler != null) {
+            handler.sent(bytes);
+        }
+    }
+
+    void ended() {
+        if (handler != null) {
+            handler.ended();
+        }
+    }
+
+    void closed(String code) {
+        if (handler != null) {
+            handler.closed(code, "uTP: " + code);
+            handler = null;
+        }
+    }
+}

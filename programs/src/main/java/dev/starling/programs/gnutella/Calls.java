@@ -1,0 +1,110 @@
+package dev.starling.programs.gnutella;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.gnutella.GnutellaMessage.QueryHit;
+import dev.starling.gnutella.Guid;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.programs.ByteLink;
+import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.UploadTalk;
+import dev.starling.programs.transfer.Way;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Connections made by the one who has a file, because nobody can connect to it: asked for, and made. */
+final class Calls {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /** Strangers name the addresses: at no time are there more than so many of these connections on their way. */
+    private static final int AT_ONCE = 8;
+
+    private static final Pattern WORDS = Pattern.compile("GIV \\d{1,10}:([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
+
+    private final LinkDriver links;
+    private final Guid self;
+    private final OwnFiles files;
+    private final Predicate<Endpoint> permitted;
+    private final Map<String, Way.Caller> waiting = new ConcurrentHashMap<>();
+    private final AtomicInteger calling = new AtomicInteger();
+
+    /** @param permitted whom we connect to on a stranger's word */
+    Calls(LinkDriver links, Guid self, OwnFiles files, Predicate<Endpoint> permitted) {
+        this.links = links;
+        this.self = self;
+        this.files = files;
+        this.permitted = permitted;
+    }
+
+    /**
+     * Reaches who has answered: it is connected to where it says that this can be done, otherwise, or in vain, asked to connect to us.
+     *
+     * @param ask sends that question
+     */
+    Way way(QueryHit hit, LongConsumer ask, long index) {
+        return caller -> {
+            if (hit.firewalled() || !permitted.test(hit.address())) {
+                await(hit, caller, ask, index);
+                return;
+            }
+            links.dial(
+                    Multiaddr.of(hit.address(), "tcp"),
+                    link -> ByteLink.begin(link, caller.talk(false)),
+                    (code, reason) -> await(hit, caller, ask, index));
+        };
+    }
+
+    private void await(QueryHit hit, Way.Caller caller, LongConsumer ask, long index) {
+        String servent = hit.servent().toString();
+        Way.Caller before = waiting.put(servent, caller);
+        if (before != null) {
+            before.unreachable("another file of the same owner was asked for");
+        }
+        links.home().execute(() -> {
+            LinkLoop.Timer timer = links.home().timer(() -> {
+                if (waiting.remove(servent, caller)) {
+                    caller.unreachable(hit.address() + " cannot be reached, and did not connect when it was asked to");
+                }
+            });
+            timer.at(links.home().nowNs() + PATIENCE.toNanos());
+        });
+        ask.accept(index);
+    }
+
+    /** Somebody has connected and says who it is; null where it was not asked to. */
+    ByteLink.@Nullable Talk called(String words) {
+        Matcher who = WORDS.matcher(words);
+        Way.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
+        return caller == null ? null : caller.talk(true);
+    }
+
+    /** Somebody wants a file and asks us to connect. Which one it says then: the number may stand for any, as where it knows the digest. */
+    void asked(long index, Endpoint address) {
+        if (files.offered().isEmpty() || !permitted.test(address)) {
+            return;
+        }
+        if (calling.incrementAndGet() > AT_ONCE) {
+            calling.decrementAndGet();
+            return;
+        }
+        links.dial(
+                Multiaddr.of(address, "tcp"),
+                link -> {
+                    calling.decrementAndGet();
+                    String words = "GIV " + index + ":" + self.toString().toUpperCase(Locale.ROOT) + "/file\n\n";
+                    ByteLink made = ByteLink.begin(link, UploadTalk.gnutella(files));
+                    made.send(words.getBytes(StandardCharsets.UTF_8));
+                    return made;
+                },
+                (code, reason) -> calling.decrementAndGet());
+    }
+}

@@ -1,0 +1,169 @@
+package dev.starling.programs.gnutella;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.gnutella.GnutellaConfig.Role;
+import dev.starling.gnutella.GnutellaMessage.QueryHit;
+import dev.starling.gnutella.GnutellaMessage.Result;
+import dev.starling.gnutella.Guid;
+import dev.starling.gnutella.Library;
+import dev.starling.peer.World;
+import dev.starling.programs.Traffic;
+import dev.starling.programs.transfer.Downloads;
+import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FoundFile;
+import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.SharedFiles;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** Somebody who takes part in Gnutella: shares a folder, searches, and gets files that can be fetched. */
+public final class GnutellaMember implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** What it is in the network. */
+    public enum Position {
+        /** Has some ultrapeers, and relays nothing. */
+        LEAF(Role.LEAF),
+        /** Relays for others. */
+        ULTRAPEER(Role.ULTRAPEER),
+        /** Speaks protocol 0.4. */
+        SERVENT(Role.SERVENT);
+
+        private final Role role;
+
+        Position(Role role) {
+            this.role = role;
+        }
+
+        private static Position of(Role role) {
+            return switch (role) {
+                case LEAF -> LEAF;
+                case ULTRAPEER -> ULTRAPEER;
+                case SERVENT -> SERVENT;
+            };
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Somebody whom it is connected with. */
+    public record Neighbour(Endpoint address, Position position, String program) {
+        private static Neighbour of(Servent.Contact contact) {
+            return new Neighbour(contact.address(), Position.of(contact.role()), contact.program());
+        }
+    }
+
+    /** What it tells; on any thread. */
+    public interface Watch {
+        /** An answer to the latest search. */
+        void found(FoundFile file);
+
+        void met(Neighbour neighbour);
+
+        void lost(Neighbour neighbour);
+
+        /** Somebody whom it has tried is not there, or does not want it. */
+        void refused(Endpoint other, String why);
+    }
+
+    /**
+     * How it takes part.
+     *
+     * @param listen where others connect
+     * @param first who is in the network already
+     * @param firewalled whether nobody can connect to it
+     * @param nearby whether strangers may name private addresses
+     */
+    public record Plan(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
+
+    private final Watch watch;
+    private final SplittableRandom random;
+    private final Servent servent;
+    private volatile Guid asked = new Guid(0, 0);
+
+    /** One that listens; see {@link #join}. */
+    public GnutellaMember(World world, Plan plan, Optional<SharedFiles> shared, SplittableRandom random, Watch watch) {
+        this.watch = watch;
+        this.random = random;
+        boolean amongFriends = !plan.first.isEmpty()
+                && plan.first.stream()
+                        .allMatch(one -> one.ip().isPrivate() || one.ip().isLoopback());
+        servent = new Servent(
+                world,
+                0,
+                plan.position.role,
+                new Servent.Manners(plan.listen, true, plan.nearby || amongFriends, plan.firewalled, PAUSE),
+                shared.<Library>map(files -> files).orElse(Library.EMPTY),
+                shared.<OwnFiles>map(files -> files).orElse(OwnFiles.NONE),
+                random.split(),
+                new Traffic(),
+                () -> plan.first,
+                new Told());
+    }
+
+    /** Looks for neighbours, now and whenever it has too few. */
+    public void join() {
+        servent.join();
+    }
+
+    public Endpoint address() {
+        return servent.address();
+    }
+
+    public List<Neighbour> neighbours() {
+        return servent.neighbours().stream().map(Neighbour::of).toList();
+    }
+
+    /** Asks the network; answers to an earlier question are no longer told. */
+    public synchronized void search(String words) {
+        Guid guid = Guid.random(random);
+        asked = guid;
+        servent.search(guid, words);
+    }
+
+    private final class Told implements Servent.Watch {
+        @Override
+        public void hit(Servent who, QueryHit hit) {
+            if (!hit.guid().equals(asked)) {
+                return;
+            }
+            for (Result result : hit.results()) {
+                Downloads.Wanted wanted =
+                        new Downloads.Wanted(result.index(), result.name().text(), result.size());
+                watch.found(new FoundFile(
+                        wanted.name(),
+                        wanted.bytes(),
+                        hit.address().toString(),
+                        result.sha1(),
+                        new FileFetch.Source(hit.address(), wanted, who.way(hit, result.index()))));
+            }
+        }
+
+        @Override
+        public void met(Servent.Contact neighbour) {
+            watch.met(Neighbour.of(neighbour));
+        }
+
+        @Override
+        public void lost(Servent.Contact neighbour) {
+            watch.lost(Neighbour.of(neighbour));
+        }
+
+        @Override
+        public void refused(Endpoint other, String why) {
+            watch.refused(other, why);
+        }
+    }
+
+    @Override
+    public void close() {
+        servent.close();
+    }
+}

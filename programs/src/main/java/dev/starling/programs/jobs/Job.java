@@ -1,0 +1,515 @@
+package dev.starling.programs.jobs;
+
+import dev.starling.compute.Limits;
+import dev.starling.compute.Outcome;
+import dev.starling.compute.ProgramRefused;
+import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.core.OverlayInput;
+import dev.starling.core.OverlayOutput;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.programs.jobs.JobPicture.What;
+import dev.starling.work.Answer;
+import dev.starling.work.JobMachine;
+import dev.starling.work.WorkCommand;
+import dev.starling.work.WorkEvent;
+import dev.starling.work.WorkMessage;
+import dev.starling.work.WorkMessage.Why;
+import dev.starling.work.Workers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A program that is run for many inputs by whoever helps. Safe to use from any thread. */
+public final class Job implements AutoCloseable {
+    /** This computer, where workers are named. */
+    public static final String OWN = "here";
+
+    private static final int OWN_NUMBER = 0;
+    /** No network has such a number. */
+    private static final long ALONE = 1L << 62;
+
+    private static final long UNKEPT_MAX = 128 << 20;
+    private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration LOOKED = Duration.ofSeconds(5);
+
+    /** A result on its way to its unit. */
+    private record Arriving(int worker, int unit) {}
+
+    /** Something to be done for whoever has submitted the job, in order. */
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private final ProtocolHost host;
+    private final byte[] program;
+    private final WorkFrame.Begin begin;
+    private final JobUnits units;
+    private final JobOptions options;
+    private final JobMachine machine;
+    private final JobView view;
+    private final LoopRun<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
+    private final Bench bench;
+    private final Mailbox<Step> steps;
+    private final Pending<Boolean> finished;
+
+    private final Map<Integer, Talk> talks = new ConcurrentHashMap<>();
+    private final Map<Arriving, Outcome> arriving = new ConcurrentHashMap<>();
+    private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> places = new ConcurrentHashMap<>();
+    private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
+
+    /** Bytes of results that are not yet where they belong. */
+    private final AtomicLong unkept = new AtomicLong();
+
+    /** Guards what follows. */
+    private final Object lock = new Object();
+
+    private final Map<String, Integer> numbers = new TreeMap<>();
+    private final List<String> names = new ArrayList<>();
+    private final Map<Integer, JobStatus.Helper> helpers = new TreeMap<>();
+    private int done;
+    private int givenUp;
+    private int disputes;
+    private long computations;
+
+    /** @throws ProgramRefused with the reason */
+    Job(ProtocolHost host, Programs programs, byte[] program, JobUnits units, JobOptions options) {
+        programs.open(program, options.limits()).close();
+        this.host = host;
+        this.program = program.clone();
+        this.units = units;
+        this.options = options;
+        begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.edition());
+        finished = host.pending();
+        steps = new Mailbox<>(host);
+        machine = new JobMachine(options.rules(), units.count(), new Known());
+        view = new JobView(machine, units.count(), this::nameOf);
+        run = new LoopRun<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
+        bench = new Bench(host, programs);
+        numberOf(OWN);
+    }
+
+    static Bytes digest(byte[] program) {
+        try {
+            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(program));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each JVM has SHA-256", e);
+        }
+    }
+
+    /** What the machine knows of those who talk to us. */
+    private final class Known implements Workers {
+        @Override
+        public boolean isOwn(int worker) {
+            return worker == OWN_NUMBER;
+        }
+
+        @Override
+        public long place(int worker) {
+            return places.getOrDefault(worker, ALONE | worker);
+        }
+    }
+
+    /**
+     * A unit was settled before a restart; to be said before {@link #begin}.
+     *
+     * @param answer of {@link SettledUnit#answer}; empty where this computer alone has computed it
+     * @param workers of {@link SettledUnit}
+     * @throws IllegalArgumentException for what is no answer
+     */
+    public void recall(int unit, String answer, Iterable<String> workers) {
+        List<Integer> who = new ArrayList<>();
+        workers.forEach(worker -> who.add(numberOf(worker)));
+        synchronized (lock) {
+            done++;
+        }
+        run.give(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
+    }
+
+    /** This worker was caught before a restart; after what was settled. */
+    public void distrust(String worker) {
+        run.give(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
+    }
+
+    /** Begins, here and with all who come; once. */
+    public void begin() {
+        host.apart("results", this::keep);
+        if (units.count() == 0) {
+            steps.put(() -> finished.complete(true));
+        }
+        bench.join(bench.number(), new Employer() {
+            @Override
+            public byte[] program() {
+                return program;
+            }
+
+            @Override
+            public Limits limits() {
+                return options.limits();
+            }
+
+            @Override
+            public byte[] input(int unit) throws IOException {
+                return Job.this.input(unit);
+            }
+
+            @Override
+            public void failed(int unit, String why) {
+                problems.put(unit, why);
+            }
+
+            @Override
+            public boolean isHere() {
+                return true;
+            }
+
+            @Override
+            public void say(WorkMessage message, @Nullable Outcome outcome) {
+                came(OWN_NUMBER, message, outcome);
+            }
+        });
+        bench.cores(options.cores());
+    }
+
+    private byte[] input(int unit) throws IOException {
+        try {
+            return units.input(unit);
+        } catch (IOException e) {
+            problems.put(unit, String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    private void came(int worker, WorkMessage message, @Nullable Outcome outcome) {
+        if (message instanceof WorkMessage.Result result && outcome != null) {
+            arriving.put(new Arriving(worker, result.unit()), outcome);
+        }
+        run.give(new OverlayInput.Received<>(worker, message));
+    }
+
+    private int numberOf(String name) {
+        synchronized (lock) {
+            Integer known = numbers.get(name);
+            if (known == null) {
+                known = names.size();
+                names.add(name);
+                numbers.put(name, known);
+            }
+            return known;
+        }
+    }
+
+    private String nameOf(int worker) {
+        synchronized (lock) {
+            return names.get(worker);
+        }
+    }
+
+    // ---- others
+
+    /** Somebody who helps; returns when he goes. */
+    void serve(Stream stream) {
+        PeerId who = stream.connection().remote();
+        int number = numberOf(who.toString());
+        place(stream).ifPresent(place -> places.put(number, place));
+        Talk talk = new Talk(host, stream);
+        Talk before = talks.put(number, talk);
+        if (before != null) {
+            before.reset();
+        }
+        talk.say(begin);
+        boolean given = false;
+        try {
+            for (WorkFrame frame = talk.read(); frame != null; frame = talk.read()) {
+                if (frame instanceof WorkFrame.Want) {
+                    if (given) {
+                        throw new IllegalArgumentException("the program is wanted twice");
+                    }
+                    given = true;
+                    talk.say(new WorkFrame.Program(Bytes.wrap(program)));
+                } else {
+                    heard(number, frame);
+                }
+            }
+        } catch (IllegalArgumentException nonsense) {
+            host.count("work-nonsense");
+            talk.reset();
+        } catch (PeerException gone) {
+            talk.reset();
+        } finally {
+            talk.close();
+            if (talks.remove(number, talk)) {
+                run.give(new OverlayInput.LinkDown<>(number));
+                helper(number, 0);
+            }
+        }
+    }
+
+    /** Two in the same public network, or behind the same relay, may be one person. */
+    private static Optional<Long> place(Stream stream) {
+        return stream.connection()
+                .remoteAddress()
+                .endpoint()
+                .map(endpoint -> endpoint.ip())
+                .filter(ip -> !ip.isPrivate() && !ip.isLoopback())
+                .map(IpAddress::prefix)
+                .map(prefix -> (prefix.high() * 31 + prefix.low()) & ALONE - 1);
+    }
+
+    private void heard(int number, WorkFrame frame) {
+        switch (frame) {
+            case WorkFrame.Came result -> {
+                if (result.unit() >= units.count()) {
+                    throw new IllegalArgumentException("there is no unit " + result.unit());
+                }
+                while (unkept.get() > UNKEPT_MAX && !isOver()) {
+                    // A disk may be slower than all who help.
+                    host.pending().await(SOON);
+                }
+                came(number, new WorkMessage.Result(result.unit(), Bench.answer(result.outcome())), result.outcome());
+            }
+            case WorkFrame.Said said -> {
+                if (said.message() instanceof WorkMessage.Here here && here.room() > 0 && welcomed.add(number)) {
+                    steps.put(() -> units.helps(nameOf(number)));
+                }
+                if (said.message() instanceof WorkMessage.Here || said.message() instanceof WorkMessage.Return) {
+                    came(number, said.message(), null);
+                }
+            }
+            // Answered already.
+            case WorkFrame.Want f -> {}
+            // What a submitter says.
+            case WorkFrame.Begin f -> {}
+            case WorkFrame.Program f -> {}
+            case WorkFrame.Lend f -> {}
+        }
+    }
+
+    // ---- on the home loop
+
+    private void perform(OverlayOutput<WorkMessage, WorkEvent> output) {
+        switch (output) {
+            case OverlayOutput.Send<WorkMessage, WorkEvent> send -> say(send.to(), send.message());
+            case OverlayOutput.Notify<WorkMessage, WorkEvent> told -> told(told.event());
+        }
+    }
+
+    private void say(int worker, WorkMessage message) {
+        if (message instanceof WorkMessage.Thanks thanks) {
+            arriving.remove(new Arriving(worker, thanks.unit()));
+            helper(worker, thanks.credit());
+        }
+        if (worker == OWN_NUMBER) {
+            bench.heard(0, message);
+            return;
+        }
+        Talk talk = talks.get(worker);
+        if (talk == null) {
+            return;
+        }
+        if (message instanceof WorkMessage.Lease lease) {
+            talk.sayLater(() -> lend(worker, lease.unit()));
+        } else {
+            talk.say(new WorkFrame.Said(message));
+        }
+    }
+
+    private @Nullable WorkFrame lend(int worker, int unit) {
+        try {
+            byte[] input = input(unit);
+            if (input.length <= WorkCodec.CONTENT_MAX) {
+                return new WorkFrame.Lend(unit, Bytes.wrap(input));
+            }
+            problems.put(
+                    unit, "its input has " + input.length + " bytes, and others get up to " + WorkCodec.CONTENT_MAX);
+        } catch (IOException unreadable) {
+            // Its reason is kept; this computer tries as well.
+        }
+        run.give(new OverlayInput.Received<>(worker, new WorkMessage.Return(unit, Why.NO_RESULT)));
+        return null;
+    }
+
+    private void helper(int worker, long credit) {
+        boolean trusted = host.home().inLoop() && machine.trusts(worker);
+        synchronized (lock) {
+            JobStatus.Helper before = helpers.get(worker);
+            helpers.put(
+                    worker,
+                    new JobStatus.Helper(
+                            names.get(worker),
+                            worker == OWN_NUMBER || talks.containsKey(worker),
+                            Math.max(credit, before == null ? 0 : before.credit()),
+                            trusted,
+                            before != null && before.caught()));
+            if (host.home().inLoop()) {
+                computations = machine.computations();
+            }
+        }
+    }
+
+    private void told(WorkEvent event) {
+        switch (event) {
+            case WorkEvent.Settled e -> settled(e);
+            case WorkEvent.Reopened e -> {
+                count(-1, 0, 0);
+                view.happened(What.REOPENED, e.unit(), "");
+                steps.put(() -> units.reopened(e.unit()));
+            }
+            case WorkEvent.GivenUp e -> {
+                count(0, 1, 0);
+                view.happened(What.GIVEN_UP, e.unit(), "");
+                steps.put(() ->
+                        units.givenUp(e.unit(), problems.getOrDefault(e.unit(), "nobody came to an end with it")));
+            }
+            case WorkEvent.Disputed e -> {
+                count(0, 0, 1);
+                view.happened(What.DISPUTED, e.unit(), "");
+            }
+            case WorkEvent.Caught e -> {
+                String name = nameOf(e.worker());
+                view.happened(What.CAUGHT, -1, name);
+                synchronized (lock) {
+                    JobStatus.Helper before = helpers.get(e.worker());
+                    helpers.put(
+                            e.worker(),
+                            new JobStatus.Helper(
+                                    name,
+                                    talks.containsKey(e.worker()),
+                                    before == null ? 0 : before.credit(),
+                                    false,
+                                    true));
+                }
+                steps.put(() -> units.caught(name));
+            }
+            case WorkEvent.Finished e -> steps.put(() -> finished.complete(true));
+            // What a worker tells.
+            case WorkEvent.Begin e -> {}
+            case WorkEvent.Stop e -> {}
+            case WorkEvent.Credited e -> {}
+        }
+    }
+
+    private void settled(WorkEvent.Settled event) {
+        for (int worker : event.workers()) {
+            Outcome outcome = arriving.get(new Arriving(worker, event.unit()));
+            if (outcome != null && same(event.answer(), outcome)) {
+                count(1, 0, 0);
+                List<String> who = event.workers().stream().map(this::nameOf).toList();
+                int bytes = outcome.output().length;
+                unkept.addAndGet(bytes);
+                steps.put(() -> {
+                    units.settled(new SettledUnit(event.unit(), outcome, who));
+                    unkept.addAndGet(-bytes);
+                });
+                return;
+            }
+        }
+        throw new IllegalStateException("unit " + event.unit() + " is settled without a result at hand");
+    }
+
+    private static boolean same(Answer answer, Outcome outcome) {
+        return Bench.answer(outcome).equals(answer);
+    }
+
+    private void count(int settled, int failed, int disputed) {
+        synchronized (lock) {
+            done += settled;
+            givenUp += failed;
+            disputes += disputed;
+        }
+    }
+
+    // ---- for whoever has submitted it
+
+    private void keep() {
+        try {
+            for (Step step = steps.next(); step != null; step = steps.next()) {
+                step.run();
+            }
+        } catch (IOException e) {
+            finished.fail(new PeerException(
+                    PeerException.Code.STORAGE,
+                    "a result cannot be kept: " + e.getMessage(),
+                    new UncheckedIOException(e)));
+        } catch (RuntimeException e) {
+            finished.fail(
+                    new PeerException(PeerException.Code.STORAGE, "a result cannot be kept: " + e.getMessage(), e));
+        }
+    }
+
+    /**
+     * Waits until every unit has an answer or is given up, and whoever wanted to know has been told; false when the time is over first.
+     *
+     * @throws PeerException when a result could not be kept
+     */
+    public boolean await(Duration timeout) {
+        return finished.await(timeout).orElse(false);
+    }
+
+    /** How far it is. */
+    public JobStatus status() {
+        synchronized (lock) {
+            return new JobStatus(units.count(), done, givenUp, computations, disputes, List.copyOf(helpers.values()));
+        }
+    }
+
+    /**
+     * How it looks; empty when its peer is closed.
+     *
+     * @param places for units, which share them where there are more
+     */
+    public Optional<JobPicture> picture(int places) {
+        return onLoop(() -> view.picture(status(), places, host.home().nowNs()));
+    }
+
+    /**
+     * How one of its units looks; empty when its peer is closed.
+     *
+     * @throws IndexOutOfBoundsException when there is no such unit
+     */
+    public Optional<JobPicture.Closely> closely(int unit) {
+        Objects.checkIndex(unit, units.count());
+        return onLoop(() -> view.closely(unit, problems.getOrDefault(unit, "")));
+    }
+
+    private <T> Optional<T> onLoop(Supplier<T> look) {
+        Pending<T> seen = host.pending();
+        host.home().execute(() -> seen.complete(look.get()));
+        return seen.await(LOOKED);
+    }
+
+    int helpersHere() {
+        return talks.size();
+    }
+
+    boolean isOver() {
+        return finished.isDone();
+    }
+
+    /** Ends it, done or not; those who help are told by the end of their streams. */
+    @Override
+    public void close() {
+        run.close();
+        bench.close();
+        talks.values().forEach(Talk::close);
+        steps.close();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.starling.programs.jobs;
+
+import dev.starling.core.Machine;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/** A machine on the home loop of a host. Inputs come from any thread. */
+final class LoopRun<I, O> {
+    private final LinkLoop loop;
+    private final Machine<I, O> machine;
+    private final Consumer<? super O> performed;
+    private final ArrayDeque<O> outputs = new ArrayDeque<>();
+    private final LoopEnv<O> env;
+    private final LinkLoop.Timer timer;
+    private volatile boolean closed;
+
+    /** @param performed takes its outputs after each input, on the loop; must not block */
+    LoopRun(LinkLoop loop, Machine<I, O> machine, I tick, Consumer<? super O> performed) {
+        this.loop = loop;
+        this.machine = machine;
+        this.performed = performed;
+        env = new LoopEnv<>(loop, outputs::add);
+        timer = loop.timer(() -> handle(tick));
+    }
+
+    void give(I input) {
+        loop.execute(() -> handle(input));
+    }
+
+    /** The same, with something to be done right before it. */
+    void give(Runnable before, I input) {
+        loop.execute(() -> {
+            before.run();
+            handle(input);
+        });
+    }
+
+    private void handle(I input) {
+        if (closed) {
+            return;
+        }
+        machine.handle(input, env.now());
+        for (O output = outputs.poll(); output != null; output = outputs.poll()) {
+            performed.accept(output);
+        }
+        timer.at(machine.deadlineNs());
+    }
+
+    void close() {
+        closed = true;
+    }
+}

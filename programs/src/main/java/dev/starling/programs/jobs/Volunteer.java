@@ -1,0 +1,386 @@
+package dev.starling.programs.jobs;
+
+import dev.starling.compute.Limits;
+import dev.starling.compute.Outcome;
+import dev.starling.compute.ProgramRefused;
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.topics.Gossip;
+import dev.starling.topics.Topic;
+import dev.starling.topics.TopicMessage;
+import dev.starling.work.WorkMessage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A peer that computes for others who are connected, or call in the topic. Safe to use from any thread. */
+public final class Volunteer implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+    private static final int JOBS_MAX = 1000;
+    /** Bytes of inputs that a job may have waiting here. */
+    private static final long INPUTS_MAX = 64L << 20;
+
+    private final Peer peer;
+    private final ProtocolHost host;
+    private final Programs programs;
+    private final VolunteerOptions options;
+    private final Consumer<? super Employment> news;
+    private final Bench bench;
+    private final Set<PeerId> asking = ConcurrentHashMap.newKeySet();
+    private final Topic topic;
+    private @Nullable Subscription membership;
+    private @Nullable Subscription calls;
+    private volatile boolean closed;
+
+    /** Guarded by itself: jobs by submitter and program. */
+    private final Map<String, RemoteJob> jobs = new TreeMap<>();
+
+    private Volunteer(Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
+        this.peer = peer;
+        this.programs = programs;
+        this.options = options;
+        this.news = news;
+        host = ProtocolHost.of(peer);
+        bench = new Bench(host, programs);
+        topic = Gossip.on(peer).topic(Jobs.TOPIC);
+    }
+
+    /**
+     * Computes from now on.
+     *
+     * @param news told when something changes with a job, one at a time; must not block
+     */
+    public static Volunteer on(Peer peer, VolunteerOptions options, Consumer<? super Employment> news) {
+        return on(peer, Programs.IN_PROCESSES, options, news);
+    }
+
+    /** The same with something else to run programs. */
+    public static Volunteer on(
+            Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
+        Volunteer made = new Volunteer(peer, programs, options, news);
+        made.bench.cores(options.cores());
+        made.calls = made.topic.subscribe(made::called);
+        made.membership = made.host.add(made.new Ears());
+        return made;
+    }
+
+    /** How many units run at once from now on; with 0 all is given back at once. */
+    public void cores(int count) {
+        bench.cores(count);
+    }
+
+    /** Units that run now. */
+    public int running() {
+        return bench.running();
+    }
+
+    /** For whom, in any order. */
+    public List<Employment> employments() {
+        synchronized (jobs) {
+            return jobs.values().stream().map(RemoteJob::employment).toList();
+        }
+    }
+
+    /** Who is connected and has jobs. */
+    private final class Ears implements HostProtocol {
+        @Override
+        public void connected(PeerId other) {
+            for (HostConnection connection : host.connections()) {
+                if (connection.remote().equals(other)) {
+                    connection.identified().onValue(known -> identified(connection, known));
+                }
+            }
+        }
+
+        @Override
+        public void identified(HostConnection connection, Identified said) {
+            if (said.message().protocols().contains(Jobs.PROTOCOL) && asking.add(connection.remote())) {
+                host.apart("volunteers", () -> ask(connection.remote()));
+            }
+        }
+    }
+
+    private void called(TopicMessage message) {
+        message.from().filter(from -> !asking.contains(from)).ifPresent(from -> {
+            try {
+                // Whoever is connected says what it serves, and that is all that is needed.
+                peer.open(from, Jobs.PROTOCOL).close();
+            } catch (PeerException unreachable) {
+                host.count("work-unreachable");
+            }
+        });
+    }
+
+    /** For as long as it is connected. */
+    private void ask(PeerId submitter) {
+        Duration pause = PAUSE;
+        try {
+            while (!closed) {
+                try {
+                    pause = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? PAUSE : longer(pause);
+                } catch (PeerException gone) {
+                    if (host.connections().stream()
+                            .noneMatch(connection -> connection.remote().equals(submitter))) {
+                        // We are told of it again when it is back.
+                        return;
+                    }
+                    pause = longer(pause);
+                }
+                host.pending().await(pause);
+            }
+        } catch (PeerException over) {
+            // This peer is closed.
+        } finally {
+            asking.remove(submitter);
+        }
+    }
+
+    private static Duration longer(Duration pause) {
+        Duration twice = pause.multipliedBy(2);
+        return twice.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : twice;
+    }
+
+    /** Whether there was a job. */
+    private boolean serve(PeerId submitter, Stream stream) {
+        Talk talk = new Talk(host, stream);
+        try {
+            if (!(talk.read() instanceof WorkFrame.Begin begin)) {
+                return false;
+            }
+            RemoteJob job = job(submitter, begin, talk);
+            return job != null && job.hear(talk);
+        } catch (IllegalArgumentException nonsense) {
+            host.count("work-nonsense");
+            talk.reset();
+            return false;
+        } finally {
+            talk.close();
+        }
+    }
+
+    private @Nullable RemoteJob job(PeerId submitter, WorkFrame.Begin begin, Talk talk) {
+        // With other limits or inputs it is another job: its results would be others.
+        String key = submitter + " " + begin.program().hex() + " " + begin.limits() + " " + begin.edition() + " "
+                + begin.name();
+        RemoteJob job;
+        boolean known;
+        synchronized (jobs) {
+            job = jobs.get(key);
+            known = job != null;
+            if (job == null) {
+                if (jobs.size() >= JOBS_MAX) {
+                    jobs.values().removeIf(other -> !other.here);
+                }
+                job = new RemoteJob(submitter, begin);
+            }
+        }
+        if (job.refused.isEmpty()) {
+            job.refused = objection(begin.limits());
+        }
+        if (job.refused.isEmpty()) {
+            talk.say(new WorkFrame.Want());
+            if (!(talk.read() instanceof WorkFrame.Program program) || !job.takes(program.bytes())) {
+                throw new IllegalArgumentException("another program than was announced");
+            }
+        }
+        if (!known) {
+            synchronized (jobs) {
+                jobs.put(key, job);
+            }
+            news.accept(job.employment());
+        }
+        return job.refused.isEmpty() ? job : null;
+    }
+
+    /** Why nothing is computed with such limits, or empty. */
+    private String objection(Limits wanted) {
+        if (wanted.memoryBytes() > options.memoryBytes()) {
+            return "it wants " + (wanted.memoryBytes() >> 20) + " MiB for each core, and gets up to "
+                    + (options.memoryBytes() >> 20);
+        }
+        return wanted.outputBytes() > WorkCodec.CONTENT_MAX
+                ? "it wants results of " + (wanted.outputBytes() >> 20) + " MiB, and " + (WorkCodec.CONTENT_MAX >> 20)
+                        + " can be sent"
+                : "";
+    }
+
+    /** A job of somebody else. */
+    private final class RemoteJob implements Employer {
+        private final PeerId submitter;
+        private final WorkFrame.Begin begin;
+        private final Limits limits;
+        private final int number = bench.number();
+        private final Map<Integer, byte[]> inputs = new ConcurrentHashMap<>();
+        /** Bytes of inputs that wait. */
+        private final AtomicLong waiting = new AtomicLong();
+        /** Units whose results are on their way. */
+        private final Set<Integer> sending = ConcurrentHashMap.newKeySet();
+        /** There while the submitter is. */
+        private volatile byte[] program = {};
+
+        private volatile String refused = "";
+        private volatile boolean here;
+        private volatile @Nullable Talk talk;
+        private final AtomicLong done = new AtomicLong();
+        private volatile long credit;
+
+        RemoteJob(PeerId submitter, WorkFrame.Begin begin) {
+            this.submitter = submitter;
+            this.begin = begin;
+            Limits wanted = begin.limits();
+            limits = new Limits(wanted.fuel(), wanted.memoryBytes(), wanted.outputBytes(), options.time());
+        }
+
+        Employment employment() {
+            return new Employment(submitter, begin.name(), here, done.get(), credit, refused);
+        }
+
+        boolean takes(Bytes bytes) {
+            program = bytes.toArray();
+            if (!Job.digest(program).equals(begin.program())) {
+                return false;
+            }
+            try {
+                programs.open(program, limits).close();
+            } catch (ProgramRefused why) {
+                refused = String.valueOf(why.getMessage());
+            }
+            return true;
+        }
+
+        /** Until it is over, which is true, or the stream breaks. */
+        boolean hear(Talk now) {
+            talk = now;
+            here = true;
+            sending.clear();
+            bench.join(number, this);
+            try {
+                for (WorkFrame frame = now.read(); frame != null; frame = now.read()) {
+                    heard(frame);
+                }
+                bench.leave(number);
+                return true;
+            } finally {
+                here = false;
+                program = new byte[0];
+                bench.away(number);
+                news.accept(employment());
+            }
+        }
+
+        private void heard(WorkFrame frame) {
+            switch (frame) {
+                case WorkFrame.Lend lend -> lent(lend.unit(), lend.input().toArray());
+                case WorkFrame.Said said -> {
+                    if (said.message() instanceof WorkMessage.Thanks thanks) {
+                        credit = Math.max(credit, thanks.credit());
+                    }
+                    bench.heard(number, said.message());
+                }
+                // What a volunteer says, or what was said at the beginning.
+                case WorkFrame.Begin f -> {}
+                case WorkFrame.Program f -> {}
+                case WorkFrame.Want f -> {}
+                case WorkFrame.Came f -> {}
+            }
+        }
+
+        private void lent(int unit, byte[] input) {
+            if (waiting.get() > 0 && waiting.get() + input.length > INPUTS_MAX) {
+                say(new WorkMessage.Return(unit, WorkMessage.Why.BUSY), null);
+                return;
+            }
+            waiting.addAndGet(input.length);
+            bench.heard(number, new WorkMessage.Lease(unit), () -> {
+                byte[] before = inputs.put(unit, input);
+                waiting.addAndGet(before == null ? 0 : -before.length);
+            });
+        }
+
+        private byte @Nullable [] taken(int unit) {
+            byte[] input = inputs.remove(unit);
+            waiting.addAndGet(input == null ? 0 : -input.length);
+            return input;
+        }
+
+        @Override
+        public void over(int unit, boolean isTaken) {
+            taken(unit);
+            if (isTaken) {
+                done.incrementAndGet();
+                news.accept(employment());
+            }
+        }
+
+        @Override
+        public boolean isHere() {
+            return here;
+        }
+
+        @Override
+        public byte[] program() {
+            return program;
+        }
+
+        @Override
+        public Limits limits() {
+            return limits;
+        }
+
+        @Override
+        public byte[] input(int unit) throws IOException {
+            byte[] input = taken(unit);
+            if (input == null) {
+                throw new IOException("the unit " + unit + " was taken back");
+            }
+            return input;
+        }
+
+        @Override
+        public void say(WorkMessage message, @Nullable Outcome outcome) {
+            Talk now = talk;
+            if (now == null) {
+                return;
+            }
+            if (!(message instanceof WorkMessage.Result result) || outcome == null) {
+                now.say(new WorkFrame.Said(message));
+            } else if (sending.add(result.unit())) {
+                // It is said again until there are thanks, but not while a slow line still has it.
+                now.say(new WorkFrame.Came(result.unit(), outcome), () -> sending.remove(result.unit()));
+            }
+        }
+    }
+
+    /** Gives all back and ends the processes. */
+    @Override
+    public void close() {
+        closed = true;
+        bench.cores(0);
+        Subscription member = membership;
+        if (member != null) {
+            member.close();
+        }
+        Subscription hearing = calls;
+        if (hearing != null) {
+            hearing.close();
+        }
+        topic.close();
+        bench.close();
+    }
+}

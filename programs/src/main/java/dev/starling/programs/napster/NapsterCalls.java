@@ -1,0 +1,193 @@
+package dev.starling.programs.napster;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.gnutella.transfer.UploadMachine.Offered;
+import dev.starling.napster.NapsterCodec;
+import dev.starling.napster.NapsterMessage;
+import dev.starling.napster.NapsterMessage.DownloadAccepted;
+import dev.starling.napster.NapsterUpload;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.programs.ByteLink;
+import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.UploadTalk;
+import dev.starling.programs.transfer.Way;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The connections between two clients: who can be reached is connected to, who cannot connects itself. */
+final class NapsterCalls {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Nothing ends the size but a pause: it is whole when it is that of the file. */
+    private static final Pattern BRINGS = Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
+
+    private static final int BRINGS_MAX = 2_048;
+
+    private record Awaited(Way.Caller caller, long bytes) {}
+
+    private final LinkDriver links;
+    private final NapsterPeer.Self self;
+    private final Endpoint server;
+    private final OwnFiles files;
+    private final Consumer<NapsterMessage> say;
+    /** Who wants what, by file and owner. */
+    private final Map<String, Awaited> wanted = new ConcurrentHashMap<>();
+
+    NapsterCalls(
+            LinkDriver links, NapsterPeer.Self self, Endpoint server, OwnFiles files, Consumer<NapsterMessage> say) {
+        this.links = links;
+        this.self = self;
+        this.server = server;
+        this.files = files;
+        this.say = say;
+    }
+
+    private static String key(String nick, String file) {
+        return file + "\n" + nick;
+    }
+
+    /** @param ask asks the server where the owner is */
+    Way way(String nick, String file, long bytes, Runnable ask) {
+        return caller -> {
+            Awaited mine = new Awaited(caller, bytes);
+            Awaited before = wanted.put(key(nick, file), mine);
+            if (before != null) {
+                before.caller.unreachable("it was asked for again");
+            }
+            links.home().execute(() -> {
+                LinkLoop.Timer timer = links.home().timer(() -> {
+                    if (wanted.remove(key(nick, file), mine)) {
+                        caller.unreachable(nick + " does not answer");
+                    }
+                });
+                timer.at(links.home().nowNs() + PATIENCE.toNanos());
+            });
+            ask.run();
+        };
+    }
+
+    /** The server says where an owner is; whether somebody here has asked. */
+    boolean accepted(DownloadAccepted where) {
+        String key = key(where.nick(), where.file());
+        if (where.port() == 0) {
+            if (self.firewalled()) {
+                Awaited vain = wanted.remove(key);
+                if (vain != null) {
+                    vain.caller.unreachable("neither " + where.nick() + " nor this machine can be connected to");
+                }
+                return vain != null;
+            }
+            if (wanted.containsKey(key)) {
+                say.accept(NapsterCodec.askCall(where.nick(), where.file()));
+                return true;
+            }
+            return false;
+        }
+        Awaited mine = wanted.remove(key);
+        if (mine == null) {
+            return false;
+        }
+        Endpoint owner = new Endpoint(where.ip(), where.port());
+        if (!mayConnect(owner)) {
+            mine.caller.unreachable(where.nick() + " is at the private address " + owner);
+            return true;
+        }
+        links.dial(
+                Multiaddr.of(owner, "tcp"),
+                link -> ByteLink.begin(link, mine.caller.talk(false)),
+                (code, reason) -> mine.caller.unreachable(reason));
+        return true;
+    }
+
+    /** What was wanted is not to be had. */
+    void failed(String file, String why) {
+        for (String key : List.copyOf(wanted.keySet())) {
+            Awaited gone = key.startsWith(file + "\n") ? wanted.remove(key) : null;
+            if (gone != null) {
+                gone.caller.unreachable(why);
+            }
+        }
+    }
+
+    /** Whether the server asks us to bring somebody a file, which is done then. */
+    boolean asked(NapsterMessage.Other message) {
+        return NapsterCodec.callAsked(message)
+                .map(where -> {
+                    Endpoint other = new Endpoint(where.ip(), where.port());
+                    files.offered().forEach((number, file) -> {
+                        if (file.name().equals(where.file()) && other.port() != 0 && mayConnect(other)) {
+                            bring(other, number, file);
+                        }
+                    });
+                    return true;
+                })
+                .orElse(false);
+    }
+
+    private void bring(Endpoint other, long number, Offered file) {
+        links.dial(
+                Multiaddr.of(other, "tcp"),
+                link -> ByteLink.begin(
+                        link, UploadTalk.napster(files, NapsterUpload.calling(self.nick(), number, file))),
+                (code, reason) -> {});
+    }
+
+    /** A server of the internet is not to send us into our own network. */
+    private boolean mayConnect(Endpoint other) {
+        IpAddress ip = other.ip();
+        boolean near = ip.isPrivate() || ip.isLoopback();
+        boolean serverNear = server.ip().isPrivate() || server.ip().isLoopback();
+        return !ip.isAny() && !ip.isMulticastOrReserved() && (!near || serverNear || self.nearby());
+    }
+
+    /** On a connection that somebody has made: it wants a file, or brings one. */
+    ByteLink.Talk taken() {
+        return new Greeting();
+    }
+
+    private final class Greeting implements ByteLink.Talk {
+        private static final int ENOUGH = 4;
+
+        @Override
+        public void begin(ByteLink link) {
+            link.within(PATIENCE);
+            link.send(new byte[] {'1'});
+        }
+
+        @Override
+        public void received(ByteLink link, ByteBuffer data) {
+            if (data.remaining() < ENOUGH) {
+                return;
+            }
+            byte[] bytes = new byte[data.remaining()];
+            data.get(data.position(), bytes);
+            String words = NapsterCodec.text(bytes);
+            if (!words.startsWith("SEND")) {
+                link.become(UploadTalk.napster(files, NapsterUpload.greeted(files.offered())));
+                return;
+            }
+            if (words.length() > BRINGS_MAX) {
+                throw new IllegalArgumentException("more than " + BRINGS_MAX + " bytes behind SEND");
+            }
+            Matcher brings = BRINGS.matcher(words);
+            String key = brings.matches() ? key(brings.group(1), brings.group(2)) : "";
+            Awaited mine = wanted.get(key);
+            if (mine != null && mine.bytes == Long.parseLong(brings.group(3)) && wanted.remove(key, mine)) {
+                data.position(data.limit());
+                link.become(mine.caller.talk(true));
+            }
+        }
+
+        @Override
+        public void closed(ByteLink link) {}
+    }
+}

@@ -1,0 +1,108 @@
+package dev.starling.programs.transfer;
+
+import dev.starling.core.Env;
+import dev.starling.gnutella.transfer.TransferInput;
+import dev.starling.gnutella.transfer.TransferOutput;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.programs.ByteLink;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches the rest of a file on one link, as its protocol's machine asks for it. */
+final class FetchTalk implements ByteLink.Talk {
+    /** Who wants the file. */
+    interface Owner {
+        /**
+         * A part has come; the buffer is lent.
+         *
+         * @throws IllegalArgumentException for what cannot be of this file: the link is given up
+         */
+        void content(ByteLink link, long offset, ByteBuffer data);
+
+        /** The link is gone, and so much of the file is there. */
+        void over(Ending ending, long offset);
+    }
+
+    /** How it ended. */
+    sealed interface Ending {
+        /** The file is there. */
+        record Complete() implements Ending {}
+
+        /** The other side wants to be asked again after so many seconds. */
+        record Busy(int retrySeconds) implements Ending {}
+
+        /** For people. */
+        record Broken(String why) implements Ending {}
+    }
+
+    private final Downloads.Client client;
+    private final Owner owner;
+    private final Duration patience;
+    private Ending ending = new Ending.Broken("the connection broke");
+    private LinkLoop.@Nullable Timer timer;
+
+    /** @param patience with a side that sends nothing; zero for any */
+    FetchTalk(Downloads.Client client, Owner owner, Duration patience) {
+        this.client = client;
+        this.owner = owner;
+        this.patience = patience;
+    }
+
+    @Override
+    public void begin(ByteLink link) {
+        if (patience.isPositive()) {
+            timer = link.loop()
+                    .timer(() -> end(link, new Ending.Broken("nothing came for " + patience.toSeconds() + " s")));
+        }
+        wait(link);
+        handle(link, new TransferInput.Begin());
+    }
+
+    private void wait(ByteLink link) {
+        if (timer != null) {
+            timer.at(link.loop().nowNs() + patience.toNanos());
+        }
+    }
+
+    @Override
+    public void received(ByteLink link, ByteBuffer data) {
+        wait(link);
+        handle(link, new TransferInput.Received(data));
+    }
+
+    @Override
+    public void ended(ByteLink link) {
+        handle(link, new TransferInput.Ended());
+        link.abort();
+    }
+
+    @Override
+    public void closed(ByteLink link) {
+        if (timer != null) {
+            timer.at(Env.NEVER);
+        }
+        owner.over(ending, client.offset().getAsLong());
+    }
+
+    private void handle(ByteLink link, TransferInput input) {
+        client.machine().handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).now());
+    }
+
+    private void perform(ByteLink link, TransferOutput output) {
+        switch (output) {
+            case TransferOutput.Send o -> link.send(o.data().toArray());
+            case TransferOutput.Content o -> owner.content(link, o.offset(), o.data());
+            case TransferOutput.Done o -> end(link, new Ending.Complete());
+            case TransferOutput.Busy o -> end(link, new Ending.Busy(o.retrySeconds()));
+            case TransferOutput.Failed o -> end(link, new Ending.Broken(o.reason()));
+            case TransferOutput.Serve o -> throw new IllegalStateException("a download serves nothing");
+        }
+    }
+
+    private void end(ByteLink link, Ending how) {
+        ending = how;
+        link.abort();
+    }
+}

@@ -1,0 +1,341 @@
+package dev.starling.programs.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.programs.ByteLink;
+import dev.starling.programs.transfer.Downloads.Protocol;
+import dev.starling.programs.transfer.Downloads.Wanted;
+import dev.starling.transfer.Progress;
+import dev.starling.transfer.Store;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One file on its way to the disk: from one source after another, from where the last one broke off, until it is whole. Nothing is written on the loop of a link;
+ * where the disk is slower than the network, the other side is held back.
+ */
+public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
+    /**
+     * Somebody who has the file.
+     *
+     * @param file what it calls it
+     */
+    public record Source(Endpoint address, Wanted file, Way way) {}
+
+    /**
+     * What is known of it.
+     *
+     * @param pieceBytes in which the part remembers what is there
+     * @param sha1 of the whole; empty where nobody has told, and then nothing is checked
+     */
+    public record Plan(Wanted file, int pieceBytes, Optional<Bytes> sha1, Protocol protocol) {}
+
+    private static final String WRONG = "what came is not the file that was found: its digest is another";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final int BUSY_SECONDS_MAX = 60;
+    /** So long one waits where all places are taken. */
+    private static final Duration TURN = Duration.ofMinutes(15);
+    /** So often all sources may fail one after another without a new byte. */
+    private static final int ROUNDS = 3;
+
+    private static final int UNWRITTEN_MAX = 8 << 20;
+    private static final int UNWRITTEN_LOW = 2 << 20;
+    private static final int READ_BYTES = 1 << 20;
+
+    private final World world;
+    private final Plan plan;
+    private final Store.Part part;
+    private final List<Source> sources;
+    private final Pending<String> complete;
+    private final ArrayDeque<byte[]> unwritten = new ArrayDeque<>();
+    private long unwrittenBytes;
+    private boolean writing;
+    private @Nullable ByteLink held;
+    private @Nullable ByteLink present;
+    /** What has come, and what of it is on the disk. */
+    private long offset;
+
+    private long written;
+    private long kept;
+    private int next;
+    private int vain;
+    private Duration waited = Duration.ZERO;
+    private int wrong;
+    private boolean whole;
+    private boolean closed;
+
+    private FileFetch(World world, Plan plan, Store.Part part, List<Source> sources) {
+        this.world = world;
+        this.plan = plan;
+        this.part = part;
+        this.sources = List.copyOf(sources);
+        complete = world.pending();
+        BitSet there = part.present();
+        kept = Math.min(plan.file.bytes(), (long) there.nextClearBit(0) * plan.pieceBytes);
+        offset = kept;
+        written = kept;
+    }
+
+    /**
+     * Begins, or goes on with what the part has.
+     *
+     * @param part closed when it is over
+     */
+    public static FileFetch begin(World world, Plan plan, Store.Part part, List<Source> sources) {
+        FileFetch fetch = new FileFetch(world, plan, part, sources);
+        if (fetch.kept() == plan.file.bytes()) {
+            fetch.whole();
+        } else {
+            fetch.ask();
+        }
+        return fetch;
+    }
+
+    /** Where the file is when it is there; fails with the reason. */
+    public Pending<String> complete() {
+        return complete;
+    }
+
+    /** How much an earlier attempt had left. */
+    public synchronized long kept() {
+        return kept;
+    }
+
+    public synchronized Progress progress() {
+        return new Progress(
+                plan.file.bytes(),
+                offset,
+                kept,
+                present == null ? (waited.isZero() ? "" : "waits for a place") : "from " + source().address,
+                1,
+                0);
+    }
+
+    private Source source() {
+        return sources.get(next % sources.size());
+    }
+
+    private void ask() {
+        Source source;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            source = source();
+        }
+        source.way.reach(new Way.Caller() {
+            @Override
+            public ByteLink.Talk talk(boolean called) {
+                synchronized (FileFetch.this) {
+                    return new FetchTalk(
+                            called
+                                    ? plan.protocol.called(source.address, source.file, offset)
+                                    : plan.protocol.client(source.address, source.file, offset),
+                            FileFetch.this,
+                            PATIENCE);
+                }
+            }
+
+            @Override
+            public void unreachable(String why) {
+                again(why, Duration.ZERO);
+            }
+        });
+    }
+
+    /** Asks the next source, at once unless all have been asked. */
+    private void again(String why, Duration wait) {
+        Duration pause = wait;
+        synchronized (this) {
+            present = null;
+            next++;
+            vain++;
+            if (next % sources.size() == 0 && pause.isZero()) {
+                pause = AGAIN;
+            }
+            if (!closed && vain >= ROUNDS * sources.size()) {
+                fail(new PeerException(PeerException.Code.UNREACHABLE, plan.file.name() + ": " + why));
+            }
+            if (closed) {
+                return;
+            }
+        }
+        Duration time = pause;
+        world.spawn("asks again for " + plan.file.name(), () -> {
+            if (!time.isZero()) {
+                world.sleep(time);
+            }
+            ask();
+        });
+    }
+
+    @Override
+    public synchronized void content(ByteLink link, long at, ByteBuffer data) {
+        if (closed || at != offset) {
+            link.abort();
+            return;
+        }
+        present = link;
+        vain = 0;
+        waited = Duration.ZERO;
+        byte[] bytes = new byte[data.remaining()];
+        data.get(bytes);
+        offset += bytes.length;
+        unwritten.add(bytes);
+        unwrittenBytes += bytes.length;
+        if (unwrittenBytes > UNWRITTEN_MAX && held == null) {
+            held = link;
+            link.link().reading(false);
+        }
+        write();
+    }
+
+    @Override
+    public void over(FetchTalk.Ending ending, long there) {
+        switch (ending) {
+            case FetchTalk.Ending.Complete e -> whole();
+            case FetchTalk.Ending.Busy(int seconds) -> {
+                Duration wait = Duration.ofSeconds(Math.clamp(seconds, 1, BUSY_SECONDS_MAX));
+                synchronized (this) {
+                    waited = waited.plus(wait);
+                    // Who has a queue is no broken source.
+                    vain -= waited.compareTo(TURN) < 0 ? 1 : 0;
+                }
+                again("all its places are taken", wait);
+            }
+            case FetchTalk.Ending.Broken(String why) -> again(why, Duration.ZERO);
+        }
+    }
+
+    private synchronized void whole() {
+        whole = true;
+        write();
+    }
+
+    private void write() {
+        if (!writing && !closed) {
+            writing = true;
+            world.spawn("writes " + plan.file.name(), this::writeAll);
+        }
+    }
+
+    private void writeAll() {
+        try {
+            for (byte[] bytes = taken(); bytes != null; bytes = taken()) {
+                part.write(written, bytes, 0, bytes.length);
+                long before = written;
+                written += bytes.length;
+                for (long piece = before / plan.pieceBytes; (piece + 1) * plan.pieceBytes <= written; piece++) {
+                    part.has((int) piece);
+                }
+            }
+        } catch (PeerException e) {
+            synchronized (this) {
+                fail(e);
+            }
+        }
+    }
+
+    private byte @Nullable [] taken() {
+        synchronized (this) {
+            byte[] bytes = closed ? null : unwritten.poll();
+            if (bytes != null) {
+                unwrittenBytes -= bytes.length;
+                ByteLink waiting = held;
+                if (waiting != null && unwrittenBytes < UNWRITTEN_LOW) {
+                    held = null;
+                    waiting.loop().execute(() -> waiting.link().reading(true));
+                }
+                return bytes;
+            }
+            if (closed || !whole) {
+                writing = false;
+                return null;
+            }
+        }
+        finish();
+        return null;
+    }
+
+    /** Everything has come and is written. */
+    private void finish() {
+        if (written % plan.pieceBytes != 0) {
+            part.has((int) (written / plan.pieceBytes));
+        }
+        boolean right = plan.sha1.isEmpty() || plan.sha1.get().equals(digest());
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            if (right) {
+                String where = part.finish();
+                closed = true;
+                part.close();
+                complete.complete(where);
+                return;
+            }
+            wrong++;
+            if (wrong > sources.size()) {
+                fail(new PeerException(PeerException.Code.PROTOCOL, plan.file.name() + ": " + WRONG));
+                return;
+            }
+            whole = false;
+            writing = false;
+            written = 0;
+            offset = 0;
+            kept = 0;
+        }
+        // From the beginning, since nobody can tell which part is wrong.
+        again(WRONG, Duration.ZERO);
+    }
+
+    private Bytes digest() {
+        try {
+            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+            byte[] bytes = new byte[READ_BYTES];
+            for (long at = 0; at < plan.file.bytes(); at += bytes.length) {
+                int length = (int) Math.min(bytes.length, plan.file.bytes() - at);
+                part.read(at, bytes, 0, length);
+                sha1.update(bytes, 0, length);
+            }
+            return Bytes.wrap(sha1.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each JVM has SHA-1", e);
+        }
+    }
+
+    private void fail(PeerException why) {
+        if (!closed) {
+            end();
+            complete.fail(why);
+        }
+    }
+
+    private void end() {
+        closed = true;
+        if (present != null) {
+            present.abort();
+        }
+        part.close();
+    }
+
+    /** Ends it; what has come stays for a later attempt. */
+    @Override
+    public synchronized void close() {
+        if (!closed) {
+            end();
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package dev.starling.programs.transfer;
+
+import dev.starling.core.Bytes;
+import dev.starling.gnutella.GnutellaMessage.Result;
+import dev.starling.gnutella.Library;
+import dev.starling.gnutella.transfer.UploadMachine.Offered;
+import dev.starling.napster.NapsterMessage.Tune;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A folder's files, given to whoever asks: found by the words of their names, read from the disk as links take them. Their digests are made one after another
+ * while others search already.
+ */
+public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
+    /** What a hit can say. */
+    private static final long BYTES_MAX = 0xffff_ffffL;
+
+    /** What a message of Napster can name. */
+    private static final int NAPSTER_NAME_MAX = 512;
+
+    private static final String NO_DIGEST = "0".repeat(32);
+    private static final int UPLOADS_MAX = 10;
+    private static final int READ_BYTES = 1 << 20;
+
+    private record Place(Listing.Entry entry, long position) {}
+
+    private final World world;
+    private final Contents contents;
+    private final Consumer<String> given;
+    private final Map<Long, Place> places = new LinkedHashMap<>();
+    private final Map<Long, Offered> offered;
+    private final List<String> leftOut = new ArrayList<>();
+    private final Library names;
+    private final Map<Long, String> urns = new ConcurrentHashMap<>();
+    private final Map<String, Long> numbers = new ConcurrentHashMap<>();
+    private final AtomicInteger uploads = new AtomicInteger();
+    /** What has left of each file since somebody last had all of it. */
+    private final Map<Long, Long> left = new ConcurrentHashMap<>();
+    /** Those of which it was said that they cannot be read. */
+    private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean closed;
+
+    /**
+     * Shares all files of a folder, or one file.
+     *
+     * @param contents closed with this
+     * @param given told for people what somebody has fetched; on any thread
+     */
+    public SharedFiles(World world, Contents contents, Consumer<String> given) {
+        this(world, contents, given, SharedFiles::name);
+    }
+
+    /** The same for Napster, where a name has its folders before it: two files may be called alike, as the first songs of two albums are. */
+    public static SharedFiles napster(World world, Contents contents, Consumer<String> given) {
+        return new SharedFiles(world, contents, given, path -> path.replace('/', '\\'));
+    }
+
+    private SharedFiles(World world, Contents contents, Consumer<String> given, UnaryOperator<String> naming) {
+        this.world = world;
+        this.contents = contents;
+        this.given = given;
+        Map<Long, Offered> named = new LinkedHashMap<>();
+        long position = 0;
+        long number = 1;
+        for (Listing.Entry entry : contents.listing().entries()) {
+            if (entry.folder()) {
+                continue;
+            }
+            if (entry.bytes() == 0 || entry.bytes() > BYTES_MAX) {
+                leftOut.add(entry.path() + " is " + (entry.bytes() == 0 ? "empty" : "larger than 4 GiB"));
+            } else {
+                places.put(number, new Place(entry, position));
+                named.put(number, new Offered(naming.apply(entry.path()), entry.bytes()));
+                number++;
+            }
+            position += entry.bytes();
+        }
+        // Each connection keeps it as it is.
+        offered = Map.copyOf(named);
+        names = Library.of(named.entrySet().stream()
+                .map(file -> new Result(
+                        file.getKey(),
+                        file.getValue().size(),
+                        Bytes.utf8(file.getValue().name()),
+                        Bytes.EMPTY))
+                .toList());
+    }
+
+    private static String name(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** What is there and is not shared, and why, for people. */
+    public List<String> leftOut() {
+        return List.copyOf(leftOut);
+    }
+
+    /** Makes the digests, by which others check what they get. */
+    public SharedFiles digesting() {
+        world.spawn("digests of shared files", () -> {
+            for (Map.Entry<Long, Place> file : places.entrySet()) {
+                if (closed) {
+                    return;
+                }
+                digest(file.getKey(), file.getValue());
+            }
+        });
+        return this;
+    }
+
+    private void digest(long number, Place place) {
+        try {
+            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+            byte[] bytes = new byte[(int) Math.min(READ_BYTES, place.entry.bytes())];
+            for (long at = 0; at < place.entry.bytes() && !closed; at += bytes.length) {
+                int length = (int) Math.min(bytes.length, place.entry.bytes() - at);
+                contents.read(place.position + at, bytes, 0, length);
+                sha1.update(bytes, 0, length);
+            }
+            String urn = Result.urn(Bytes.wrap(sha1.digest()));
+            if (!closed) {
+                numbers.put(urn, number);
+                urns.put(number, urn);
+            }
+        } catch (PeerException unreadable) {
+            // Found without a digest; whoever fetches it is told.
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each JVM has SHA-1", e);
+        }
+    }
+
+    /** The files as Napster names them; those whose names cannot be said are left out, and {@code unsaid} is told. */
+    public List<Tune> tunes(Consumer<String> unsaid) {
+        List<Tune> tunes = new ArrayList<>();
+        Set<String> said = ConcurrentHashMap.newKeySet();
+        new TreeMap<>(offered).forEach((number, file) -> {
+            if (file.name().contains("\"") || file.name().length() > NAPSTER_NAME_MAX) {
+                unsaid.accept(file.name() + " has a name that Napster cannot say");
+            } else if (!said.add(file.name())) {
+                unsaid.accept("there are two files called " + file.name());
+            } else {
+                tunes.add(new Tune(file.name(), NO_DIGEST, file.size(), 128, 44_100, 0));
+            }
+        });
+        return tunes;
+    }
+
+    // ---- for whoever searches
+
+    @Override
+    public int files() {
+        return names.files();
+    }
+
+    @Override
+    public long kilobytes() {
+        return names.kilobytes();
+    }
+
+    @Override
+    public Set<String> words() {
+        return names.words();
+    }
+
+    @Override
+    public List<Result> find(Bytes text, int max) {
+        return names.find(text, max).stream().map(this::withDigest).toList();
+    }
+
+    @Override
+    public List<Result> find(Bytes text, Bytes wishes, int max) {
+        OptionalLong one = new Result(0, 0, Bytes.EMPTY, wishes)
+                .sha1()
+                .map(sha1 -> named(Result.urn(sha1)))
+                .orElse(OptionalLong.empty());
+        Offered file = one.isPresent() ? offered.get(one.getAsLong()) : null;
+        return file == null
+                ? find(text, max)
+                : List.of(withDigest(new Result(one.getAsLong(), file.size(), Bytes.utf8(file.name()), Bytes.EMPTY)));
+    }
+
+    private Result withDigest(Result plain) {
+        String urn = urns.get(plain.index());
+        return urn == null ? plain : new Result(plain.index(), plain.size(), plain.name(), Bytes.utf8(urn));
+    }
+
+    // ---- for whoever fetches
+
+    @Override
+    public Map<Long, Offered> offered() {
+        return offered;
+    }
+
+    @Override
+    public OptionalLong named(String urn) {
+        Long number = numbers.get(urn);
+        return number == null ? OptionalLong.empty() : OptionalLong.of(number);
+    }
+
+    @Override
+    public byte[] content(long file, long from, int length) {
+        throw new IllegalStateException("what is on a disk is read beside the loop");
+    }
+
+    @Override
+    public int bytesPerSecond() {
+        return 0;
+    }
+
+    @Override
+    public void read(long file, long from, int length, Consumer<byte[]> taker, Runnable failed) {
+        Place place = places.get(file);
+        if (place == null) {
+            failed.run();
+            return;
+        }
+        world.spawn("reads " + place.entry.path(), () -> {
+            try {
+                byte[] bytes = new byte[length];
+                contents.read(place.position + from, bytes, 0, length);
+                taker.accept(bytes);
+            } catch (PeerException gone) {
+                if (unreadable.add(file)) {
+                    given.accept(String.valueOf(gone.getMessage()));
+                }
+                failed.run();
+            }
+        });
+    }
+
+    @Override
+    public boolean isBusy() {
+        return uploads.get() >= UPLOADS_MAX;
+    }
+
+    @Override
+    public void begins(long file, long from) {
+        uploads.incrementAndGet();
+    }
+
+    @Override
+    public void gave(long file, long bytes, boolean whole) {
+        uploads.decrementAndGet();
+        Offered gone = offered.get(file);
+        // Many programs ask for a file part by part.
+        if (gone != null && left.merge(file, bytes, Long::sum) >= gone.size()) {
+            left.remove(file);
+            given.accept("somebody has fetched " + gone.name());
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        contents.close();
+    }
+}

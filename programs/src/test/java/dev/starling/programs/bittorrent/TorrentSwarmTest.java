@@ -1,0 +1,196 @@
+package dev.starling.programs.bittorrent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.bittorrent.Magnet;
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.swarm.TorrentConfig;
+import dev.starling.bittorrent.tracker.Announce;
+import dev.starling.bittorrent.tracker.UdpTrackerServer;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Whole swarms, in virtual time. */
+class TorrentSwarmTest {
+    private static final int PIECE = 32 << 10;
+    private static final int BYTES = 100 * PIECE + 777;
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(11);
+    private final byte[] film = new byte[BYTES];
+    private Metainfo torrent;
+
+    @BeforeEach
+    void make() {
+        world.latency(Duration.ofMillis(5), Duration.ofMillis(25)).bandwidth(80_000_000, 1 << 20);
+        new SplittableRandom(3).nextBytes(film);
+        torrent = TorrentMaker.make(MemoryFiles.of(film, PIECE), PIECE, List.of(), false, read -> {});
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private TorrentClient client() {
+        return TorrentClient.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), TorrentConfig.DEFAULT);
+    }
+
+    private Endpoint seed(MemoryFiles files) {
+        TorrentClient client = client();
+        client.add(torrent, known -> files);
+        return client.listening();
+    }
+
+    @Test
+    void a_file_comes_from_who_has_it() {
+        MemoryFiles got = new MemoryFiles(BYTES);
+        Torrent fetched = client().add(torrent, known -> got);
+        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+
+        assertThat(fetched.complete().await(Duration.ofMinutes(1))).contains("memory");
+        assertThat(got.bytes).isEqualTo(film);
+        assertThat(fetched.progress().state().wasted()).isZero();
+    }
+
+    @Test
+    void many_give_it_to_each_other() {
+        world.bandwidth(8_000_000, 256 << 10);
+        TorrentClient first = client();
+        Torrent given = first.add(torrent, known -> MemoryFiles.of(film, PIECE));
+        List<Torrent> all = new ArrayList<>();
+        List<Endpoint> where = new ArrayList<>(List.of(first.listening()));
+        for (int i = 0; i < 8; i++) {
+            TorrentClient client = client();
+            all.add(client.add(torrent, known -> new MemoryFiles(BYTES)));
+            all.getLast().found(where, false);
+            where.add(client.listening());
+        }
+        for (Torrent one : all) {
+            assertThat(one.complete().await(Duration.ofMinutes(2))).isPresent();
+        }
+        world.run(Duration.ofSeconds(2));
+
+        // Eight have it, and who had it first has given it two and a half times at most.
+        assertThat(given.progress().state().sent()).isLessThan(5L * BYTES / 2);
+    }
+
+    @Test
+    void a_magnet_link_is_enough() {
+        MemoryFiles got = new MemoryFiles(BYTES);
+        Endpoint from = seed(MemoryFiles.of(film, PIECE));
+        Torrent fetched = client().add(new Magnet(torrent.infoHash(), "", List.of(), List.of(from)), known -> got);
+
+        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(fetched.torrent()).map(Metainfo::name).contains("film");
+        assertThat(got.bytes).isEqualTo(film);
+    }
+
+    @Test
+    void what_an_earlier_attempt_has_left_is_looked_at_and_not_fetched_again() {
+        MemoryFiles got = new MemoryFiles(BYTES);
+        System.arraycopy(film, 0, got.bytes, 0, 60 * PIECE);
+        got.present.set(0, 60);
+        got.bytes[7 * PIECE + 5]++;
+        Torrent fetched = client().add(torrent, known -> got);
+        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+
+        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(fetched.checked().await(Duration.ofSeconds(1))).contains(59);
+        assertThat(got.bytes).isEqualTo(film);
+        assertThat(got.written.cardinality()).isEqualTo(BYTES - 59 * PIECE);
+    }
+
+    @Test
+    void pieces_that_the_torrent_does_not_have_are_not_looked_for() {
+        MemoryFiles files = MemoryFiles.of(film, PIECE);
+        files.present.set(101, 109);
+        assertThat(client().add(torrent, known -> files).complete().await(Duration.ofMinutes(1)))
+                .isPresent();
+    }
+
+    @Test
+    void files_that_change_are_given_to_nobody() {
+        MemoryFiles files = MemoryFiles.of(film, PIECE);
+        TorrentClient client = client();
+        Torrent given = client.add(torrent, known -> files);
+        assertThat(given.complete().await(Duration.ofMinutes(1))).isPresent();
+        files.changed = true;
+        Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
+        fetched.found(List.of(client.listening()), false);
+
+        assertThatThrownBy(() -> given.over().await(Duration.ofMinutes(1))).hasMessage("it has changed");
+        assertThat(fetched.progress().have()).isZero();
+    }
+
+    @Test
+    void a_tracker_hears_at_once_that_we_have_everything_and_counts_no_download() {
+        List<Announce> heard = new ArrayList<>();
+        DatagramRun<Void> tracker = world.datagrams()
+                .open(new DatagramJob<>(
+                        "tracker",
+                        new UdpTrackerServer(
+                                (asked, from) -> {
+                                    heard.add(asked);
+                                    return new Announce.Answer(900, 1, 0, List.of());
+                                },
+                                Bytes.utf8("secret")),
+                        List.of(Endpoint.parse("0.0.0.0:6969")),
+                        2_000,
+                        event -> {},
+                        broken -> {}));
+        tracker.begin();
+        Metainfo told = TorrentMaker.make(
+                MemoryFiles.of(film, PIECE), PIECE, List.of(List.of("udp://" + tracker.local(0))), false, read -> {});
+        Torrent given = client().add(told, known -> MemoryFiles.of(film, PIECE));
+
+        assertThat(given.known().await(Duration.ofSeconds(5))).isPresent();
+        world.run(Duration.ofSeconds(5));
+        assertThat(heard).hasSize(1);
+        assertThat(heard.getFirst().event()).isEqualTo(Announce.Event.STARTED);
+        assertThat(heard.getFirst().left()).isZero();
+        tracker.close();
+    }
+
+    @Test
+    void who_gives_wrong_pieces_twice_is_left_and_the_file_is_right() {
+        MemoryFiles bad = MemoryFiles.of(film, PIECE);
+        MemoryFiles got = new MemoryFiles(BYTES);
+        Endpoint liar = seed(bad);
+        Torrent fetched = client().add(torrent, known -> got);
+        world.run(Duration.ofSeconds(1));
+        // Its pieces were right when it looked at them.
+        for (int at = 0; at < BYTES; at += PIECE * 3) {
+            bad.bytes[at]++;
+        }
+        fetched.found(List.of(liar), false);
+        world.run(Duration.ofSeconds(20));
+        assertThat(fetched.progress().banned()).containsExactly(liar);
+        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+
+        assertThat(fetched.complete().await(Duration.ofMinutes(2))).isPresent();
+        assertThat(got.bytes).isEqualTo(film);
+    }
+
+    @Test
+    void nobody_is_sent_to_private_addresses_by_strangers() {
+        Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
+        fetched.found(List.of(Endpoint.parse("192.168.1.1:8080"), Endpoint.parse("127.0.0.1:6881")), false);
+        fetched.found(List.of(Endpoint.parse("203.0.113.5:22")), false);
+        world.run(Duration.ofSeconds(5));
+
+        assertThat(fetched.progress().state().peers()).isZero();
+        assertThat(world.events()).isLessThan(200);
+    }
+}

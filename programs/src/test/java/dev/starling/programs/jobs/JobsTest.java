@@ -1,0 +1,201 @@
+package dev.starling.programs.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.compute.Limits;
+import dev.starling.compute.Outcome;
+import dev.starling.core.Bytes;
+import dev.starling.net.RealWorld;
+import dev.starling.peer.Peer;
+import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.work.JobMachine.Stage;
+import dev.starling.work.WorkRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Peers that compute for one of them, in both worlds; what they run is made up. */
+@Timeout(60)
+class JobsTest {
+    private static final byte[] PROGRAM = {1, 2, 3};
+
+    /** Squares the number that it is given, or does something else. */
+    private record Squares(World world, Duration takes, IntUnaryOperator answer) implements Programs {
+        @Override
+        public Running open(byte[] program, Limits limits) {
+            assertThat(program).isEqualTo(PROGRAM);
+            return new Running() {
+                @Override
+                public Outcome run(byte[] input) {
+                    world.sleep(takes);
+                    int number = Integer.parseInt(Bytes.wrap(input).text());
+                    byte[] output = Bytes.utf8(String.valueOf(answer.applyAsInt(number)))
+                            .toArray();
+                    return new Outcome(Outcome.Kind.ENDED, 0, number, output, "");
+                }
+
+                @Override
+                public Running another() {
+                    return this;
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+
+    /** Numbers from 0 on, and what they came to. */
+    private static final class Numbers implements JobUnits {
+        private final int count;
+        final Map<Integer, String> results = new ConcurrentSkipListMap<>();
+        final Map<Integer, List<String>> by = new ConcurrentHashMap<>();
+        final List<String> caught = new ArrayList<>();
+
+        Numbers(int count) {
+            this.count = count;
+        }
+
+        @Override
+        public int count() {
+            return count;
+        }
+
+        @Override
+        public String edition() {
+            return "";
+        }
+
+        @Override
+        public byte[] input(int unit) throws IOException {
+            if (unit == 13) {
+                throw new IOException("thirteen is missing");
+            }
+            return Bytes.utf8(String.valueOf(unit)).toArray();
+        }
+
+        @Override
+        public void settled(SettledUnit unit) {
+            results.put(unit.unit(), Bytes.wrap(unit.outcome().output()).text());
+            by.put(unit.unit(), unit.workers());
+        }
+
+        @Override
+        public void reopened(int unit) {
+            results.remove(unit);
+        }
+
+        @Override
+        public void givenUp(int unit, String reason) {
+            results.put(unit, reason);
+        }
+
+        @Override
+        public void caught(String worker) {
+            caught.add(worker);
+        }
+
+        void areRight() {
+            assertThat(results).hasSize(count);
+            results.forEach((unit, result) ->
+                    assertThat(result).isEqualTo(unit == 13 ? "thirteen is missing" : String.valueOf(unit * unit)));
+        }
+    }
+
+    private static Peer peer(World world, List<Peer> known) {
+        return world.peer(options -> {
+            options.srp(false).listen("/ip4/" + (world instanceof RealWorld ? "127.0.0.1" : "0.0.0.0") + "/tcp/0");
+            known.forEach(
+                    other -> options.bootstrap(other.addresses().getFirst().toString()));
+        });
+    }
+
+    private static void seen(Job job) {
+        JobPicture picture = job.picture(30).orElseThrow();
+        assertThat(picture.each()).isEqualTo(10);
+        assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
+        assertThat(picture.stages().get(1)).as("thirteen is among these").isEqualTo(Stage.GIVEN_UP);
+        assertThat(picture.held()).isEmpty();
+        assertThat(picture.incidents())
+                .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
+                .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
+        assertThat(job.closely(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
+        assertThat(job.closely(14).orElseThrow().answers())
+                .anyMatch(said -> said.accepted().orElse(false));
+    }
+
+    private static void helped(World world) {
+        Peer boss = peer(world, List.of());
+        Squares honest = new Squares(world, Duration.ofMillis(20), number -> number * number);
+        List<Volunteer> volunteers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            volunteers.add(Volunteer.on(
+                    peer(world, List.of(boss)),
+                    honest,
+                    new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)),
+                    news -> {}));
+        }
+        Volunteer liar = Volunteer.on(
+                peer(world, List.of(boss)),
+                new Squares(world, Duration.ofMillis(5), number -> 7),
+                new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
+                news -> {});
+        Numbers numbers = new Numbers(300);
+        Jobs jobs = Jobs.on(boss, honest);
+        Job job = jobs.submit(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 1));
+        assertThat(job.await(Duration.ofSeconds(40))).as("%s", job.status()).isTrue();
+        numbers.areRight();
+        seen(job);
+        assertThat(numbers.caught).hasSize(1);
+        assertThat(job.status().workers()).hasSize(5);
+        assertThat(volunteers)
+                .allSatisfy(
+                        one -> assertThat(one.employments().getFirst().done()).isPositive());
+        assertThat(liar.employments().getFirst().credit()).isZero();
+        jobs.close();
+        volunteers.forEach(Volunteer::close);
+        liar.close();
+    }
+
+    @Test
+    void volunteers_compute_and_who_lies_is_caught() {
+        try (World world = RealWorld.open()) {
+            helped(world);
+        }
+    }
+
+    @Test
+    void the_same_in_the_simulated_world() {
+        try (World world = SimulatedWorld.seeded(3)) {
+            helped(world);
+        }
+    }
+
+    @Test
+    void alone_it_is_done_as_well() {
+        try (World world = RealWorld.open()) {
+            Numbers numbers = new Numbers(50);
+            Squares squares = new Squares(world, Duration.ZERO, number -> number * number);
+            try (Jobs jobs = Jobs.on(peer(world, List.of()), squares)) {
+                Job job =
+                        jobs.prepare(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 2));
+                job.recall(4, "", List.of(Job.OWN));
+                numbers.results.put(4, "16");
+                job.begin();
+                assertThat(job.await(Duration.ofSeconds(20)))
+                        .as("%s", job.status())
+                        .isTrue();
+                assertThat(job.status().computations()).isEqualTo(48);
+            }
+            numbers.areRight();
+        }
+    }
+}
