@@ -1,4 +1,5 @@
 /** Scenarios, checkers and a page that shows them: the same code over real sockets and in the simulation. */
+@SuppressWarnings("module") // whom it exports to is built later
 module dev.starling.testbed {
     requires static transitive org.jspecify;
     requires transitive dev.starling.overlays;
@@ -17,7 +18,8 @@ module dev.starling.testbed {
     exports dev.starling.testbed.compare;
     exports dev.starling.testbed.scenario;
     exports dev.starling.testbed.live;
-    exports dev.starling.testbed.nat;
+    exports dev.starling.testbed.nat to
+            dev.starling.apps;
     exports dev.starling.testbed.observe;
     exports dev.starling.testbed.overlay;
     exports dev.starling.testbed.web;

@@ -20,8 +20,12 @@ import dev.starling.snapshot.SnapshotOutput;
 import dev.starling.snapshot.SnapshotReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -35,6 +39,7 @@ final class BankPeer {
     static final long TOKENS = 1000;
 
     private static final long AMOUNT_MAX = 100;
+    private static final int RECORDED_MAX = 100;
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
     /** What a job's banks share. */
@@ -49,6 +54,16 @@ final class BankPeer {
     private final TreeSet<Bytes> neighbours = new TreeSet<>();
     private final Outputs outputs = new Outputs();
     private final List<Pending<SnapshotReport>> waiting = new ArrayList<>();
+    /** When its state went into each of the latest snapshots. */
+    private final Map<String, Long> recorded = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+            return size() > RECORDED_MAX;
+        }
+    };
+
     private @Nullable BankWire wire;
     private long tickNs = Env.NEVER;
     private boolean closed;
@@ -155,6 +170,17 @@ final class BankPeer {
         return pending;
     }
 
+    /** When each of these recorded its state for a snapshot, in nanoseconds of the world, by name. */
+    static Map<Bytes, Long> recordedNs(Collection<BankPeer> banks, SnapshotId snapshot) {
+        Map<Bytes, Long> times = new HashMap<>();
+        banks.forEach(bank -> bank.recordedNs(snapshot).ifPresent(time -> times.put(bank.self, time)));
+        return times;
+    }
+
+    private synchronized Optional<Long> recordedNs(SnapshotId snapshot) {
+        return Optional.ofNullable(recorded.get(trace(snapshot)));
+    }
+
     synchronized void close() {
         closed = true;
         BankWire open = wire;
@@ -180,7 +206,10 @@ final class BankPeer {
                 }
             }
             case SnapshotOutput.Deliver(Bytes from, Bytes payload) -> bank.receive(from, payload);
-            case SnapshotOutput.Recorded(SnapshotId id, Bytes from) -> spanOf(id, from);
+            case SnapshotOutput.Recorded(SnapshotId id, Bytes from) -> {
+                recorded.put(trace(id), outputs.nowNs());
+                spanOf(id, from);
+            }
             // Those of one process end in the order in which they were asked for, or nearly; each is as good.
             case SnapshotOutput.Done(SnapshotReport report) -> {
                 if (!waiting.isEmpty()) {

@@ -28,6 +28,13 @@ final class BankStreams implements BankWire {
 
     private static final int QUEUE_MAX = 4096;
 
+    /** Sees each message where the bank has sent it, and where the bank is given it. */
+    interface Onlooker {
+        void sends(PeerId to, byte[] message);
+
+        void receives(PeerId from, byte[] message);
+    }
+
     /** The stream with a neighbour, and what is to be written there. */
     private static final class Line {
         final Stream stream;
@@ -41,13 +48,15 @@ final class BankStreams implements BankWire {
 
     private final BankPeer bank;
     private final Function<PeerId, Optional<Bytes>> names;
+    private final Onlooker onlooker;
     private final Map<Bytes, Line> lines = new LinkedHashMap<>();
     /** Whose streams are taken: one that was under way when its channels were ended would open them again. */
     private final Set<Bytes> expected = new HashSet<>();
 
-    private BankStreams(BankPeer bank, Function<PeerId, Optional<Bytes>> names) {
+    private BankStreams(BankPeer bank, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
         this.bank = bank;
         this.names = names;
+        this.onlooker = onlooker;
     }
 
     /**
@@ -55,8 +64,8 @@ final class BankStreams implements BankWire {
      *
      * @param names of the peers that take part, by their ids; where there is none its streams are refused
      */
-    static BankStreams of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names) {
-        BankStreams streams = new BankStreams(bank, names);
+    static BankStreams of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
+        BankStreams streams = new BankStreams(bank, names, onlooker);
         bank.over(streams);
         peer.handle(PROTOCOL, streams::serve);
         return streams;
@@ -105,10 +114,18 @@ final class BankStreams implements BankWire {
     private void read(Bytes name, Stream stream) {
         try {
             while (true) {
-                bank.received(name, SnapshotCodec.decode(stream.readExactly(length(stream))));
+                take(name, stream.connection().remote(), stream.readExactly(length(stream)));
             }
         } catch (PeerException | IllegalArgumentException gone) {
             down(name);
+        }
+    }
+
+    /** Seen and taken at one moment: a snapshot of the bank lies before both, or behind both. */
+    private void take(Bytes name, PeerId from, byte[] message) {
+        synchronized (bank) {
+            onlooker.receives(from, message);
+            bank.received(name, SnapshotCodec.decode(message));
         }
     }
 
@@ -166,6 +183,7 @@ final class BankStreams implements BankWire {
             bank.world().spawn(bank.name().text() + " gives up " + to.text(), () -> down(to));
             return;
         }
+        onlooker.sends(line.stream.connection().remote(), bytes);
         line.queue.add(frame);
         if (!line.writing) {
             line.writing = true;

@@ -50,7 +50,7 @@ final class JobCounts {
     }
 
     /** @param peers that it should have; where something is cut it has fewer, and is no picture of all */
-    Optional<SnapshotResult> snapshot(int peers, Optional<SnapshotResult> taken) {
+    synchronized Optional<SnapshotResult> snapshot(int peers, Optional<SnapshotResult> taken) {
         snapshot = taken;
         snapshotsHold &= taken.filter(result -> result.conserved() && result.consistent())
                 .filter(result -> result.report().processes().size() == peers)

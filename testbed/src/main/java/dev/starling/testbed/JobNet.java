@@ -7,6 +7,7 @@ import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.DatagramTap;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
+import dev.starling.sim.Drop;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.srp.SrpCodec;
@@ -42,7 +43,29 @@ final class JobNet {
         flights = new Flights(watch);
         if (world instanceof SimulatedWorld simulated) {
             simulated.simulator().add(this::judge);
+            if (watch.on()) {
+                simulated.simulator().losses(this::lost);
+            }
         }
+    }
+
+    private void lost(long nowNs, int fromSite, Endpoint to, byte[] data, Drop reason) {
+        Integer from = bySite.get(fromSite);
+        Integer other = byEndpoint.get(to);
+        if (from != null && other != null) {
+            flights.lost(nowNs, from, other, data, words(reason));
+        }
+    }
+
+    private static String words(Drop reason) {
+        return switch (reason) {
+            case LOSS, BURST -> "lost on the way";
+            case QUEUE -> "a full queue";
+            case NAT_IN, NAT_OUT, HAIRPIN -> "stopped by a NAT";
+            case UNREACHABLE, PORT_CLOSED, NO_SOCKET -> "nobody there any more";
+            case PARTITION, RULE -> "cut";
+            case MTU -> "too large";
+        };
     }
 
     private Rule.Verdict judge(Rule.Passing passing) {
@@ -111,6 +134,10 @@ final class JobNet {
                 if (other == null) {
                     return true;
                 }
+                if (cuts.apart(number, other)) {
+                    // To somebody who was a neighbour before the topology changed; it finds out by itself.
+                    return false;
+                }
                 boolean passes = cuts.passes(number, other);
                 if (watch.on() && passes) {
                     flights.sent(nowNs, number, other, kind(data), data);
@@ -123,11 +150,17 @@ final class JobNet {
             @Override
             public boolean receives(long nowNs, Endpoint from, byte[] data) {
                 Integer other = byEndpoint.get(from);
-                boolean passes = other == null || cuts.passes(number, other);
-                if (watch.on() && passes) {
+                if (other != null && !cuts.passes(number, other)) {
+                    if (watch.on()) {
+                        // It was on its way when the cut came.
+                        flights.lost(nowNs, other, number, data, "cut");
+                    }
+                    return false;
+                }
+                if (watch.on()) {
                     flights.received(nowNs, Optional.ofNullable(other), number, data);
                 }
-                return passes;
+                return true;
             }
         };
     }

@@ -165,6 +165,11 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
      */
     Optional<SnapshotResult> snapshot(int initiator);
 
+    /** Why {@link #snapshot} takes none; empty where it does. */
+    default Optional<String> whyNoSnapshot() {
+        return Optional.empty();
+    }
+
     /** Ends a peer without farewell. */
     void kill(int number);
 

@@ -18,11 +18,13 @@ import java.util.random.RandomGenerator;
  * How far and how fast a message of the Stream Relay Protocol spreads, in the simulated world: the question behind the
  * original claim (docs/protocol/srp.md §15), with every mechanism on a switch.
  *
- * <p>A run: two seeds and the peers start, meet for {@link Settings#warmUp()}, are watched idle for 10 s, then subscribers
+ * <p>A run: two seeds and the peers start, meet for {@link Settings#warmUp()}, are watched idle for a minute, then subscribers
  * publish one message a second; the run ends {@link Settings#duration()} after the first.
  */
 public final class SrpExperiment {
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    /** Two heartbeats of a network where nobody publishes. */
+    private static final Duration IDLE = Duration.ofSeconds(60);
+
     private static final Duration EARLY = Duration.ofMillis(2500);
     private static final String APP = "experiment";
 

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -87,6 +88,7 @@ public final class SrpJob implements MainJob {
     private final Progress progress;
     private final SplittableRandom random;
     private final List<Peer> seeds = new ArrayList<>();
+    private final Set<Integer> killedSeeds = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final JobNet net;
     private final JobTraces traces;
@@ -94,7 +96,7 @@ public final class SrpJob implements MainJob {
     private final LinkPlan plan = new LinkPlan();
     private final AtomicLong openings = new AtomicLong();
     private boolean snapshots;
-    private int nextNumber;
+    private final AtomicInteger nextNumber = new AtomicInteger();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
@@ -149,7 +151,7 @@ public final class SrpJob implements MainJob {
 
     /** Starts one more peer, linked to these. */
     private Member add(List<Integer> neighbours) {
-        int number = nextNumber++;
+        int number = nextNumber.getAndIncrement();
         Peer peer = world.peer(options -> {
             options.listen(settings.listenHost() + ":0").label("peer-" + number).tracing(traces.tracer());
             options.srp(SrpJob::withoutFurtherLinks);
@@ -226,11 +228,20 @@ public final class SrpJob implements MainJob {
         return one != null && other != null && one.peer.link(other.peer.id()).isPresent();
     }
 
+    /** Several things may be asked for at the same time. */
+    private synchronized int draw(int bound) {
+        return random.nextInt(bound);
+    }
+
+    private synchronized List<Topology.Edge> edges(Topology topology, int peers) {
+        return topology.edges(peers, random);
+    }
+
     @Override
     public void pingAround() {
         List<Integer> numbers = List.copyOf(members.keySet());
         int first = numbers.getFirst();
-        ping(first, numbers.get(1 + random.nextInt(numbers.size() - 1)));
+        ping(first, numbers.get(1 + draw(numbers.size() - 1)));
         int pings = Math.min(ROUND_MAX, numbers.size());
         AtomicInteger done = new AtomicInteger();
         new Turns(world).run(pings, PING_TIMEOUT, i -> {
@@ -250,7 +261,7 @@ public final class SrpJob implements MainJob {
     private Member member(int number) {
         Member member = members.get(number);
         if (member == null) {
-            throw new IllegalArgumentException("there is no peer " + number + "; there are " + members.keySet());
+            throw Refusals.noPeer(number, members.keySet());
         }
         return member;
     }
@@ -273,11 +284,32 @@ public final class SrpJob implements MainJob {
         }
         return counts.snapshot(
                 members.size(),
-                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, BankPeer.TOKENS)));
+                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, banks())));
+    }
+
+    private List<BankPeer> banks() {
+        return members.values().stream().map(member -> member.bank).toList();
+    }
+
+    @Override
+    public Optional<String> whyNoSnapshot() {
+        return snapshots ? Optional.empty() : Optional.of(Refusals.noSnapshot(settings, CHANNELS_MAX));
+    }
+
+    private void killSeed(int number) {
+        if (number > SEEDS || !killedSeeds.add(number)) {
+            throw new IllegalArgumentException("there is no seed " + number + " that runs; there were " + SEEDS);
+        }
+        seeds.get(number - 1).close();
+        net.left(-number);
     }
 
     @Override
     public void kill(int number) {
+        if (number < 0) {
+            killSeed(-number);
+            return;
+        }
         Member member = member(number);
         members.remove(number);
         plan.left(number);
@@ -292,7 +324,7 @@ public final class SrpJob implements MainJob {
         List<Integer> numbers = new ArrayList<>(members.keySet());
         List<Integer> neighbours = new ArrayList<>();
         while (!numbers.isEmpty() && neighbours.size() < 7) {
-            neighbours.add(numbers.remove(/* index */ random.nextInt(numbers.size())));
+            neighbours.add(numbers.remove(/* index */ draw(numbers.size())));
         }
         Member member = add(neighbours);
         plan.joined(member.number, neighbours);
@@ -367,7 +399,7 @@ public final class SrpJob implements MainJob {
     private Set<Topology.Edge> wanted(Topology topology) {
         List<Integer> numbers = numbers();
         TreeSet<Topology.Edge> wanted = new TreeSet<>();
-        for (Topology.Edge edge : topology.edges(numbers.size(), random)) {
+        for (Topology.Edge edge : edges(topology, numbers.size())) {
             wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
         }
         return wanted;
@@ -378,9 +410,10 @@ public final class SrpJob implements MainJob {
     public void shape(Topology topology) {
         Set<Topology.Edge> wanted = wanted(topology);
         plan.become(wanted);
+        net.cuts().forgetTopology();
         for (Topology.Edge edge : links()) {
             if (!wanted.remove(edge)) {
-                net.cuts().cut(edge.low(), edge.high());
+                net.cuts().keepApart(edge.low(), edge.high());
             }
         }
         for (Topology.Edge edge : wanted) {
@@ -413,6 +446,7 @@ public final class SrpJob implements MainJob {
             for (PeerStatus.Link link : status.links()) {
                 net.number(link.peerId())
                         .filter(number -> number < 0 || members.containsKey(number))
+                        .filter(number -> !net.cuts().apart(member.number, number))
                         .ifPresent(other -> links.add(Topology.Edge.of(member.number, other)));
             }
         }
@@ -440,13 +474,19 @@ public final class SrpJob implements MainJob {
         return row(member, member.peer.status());
     }
 
-    private static Row row(Member member, PeerStatus status) {
+    private Row row(Member member, PeerStatus status) {
         return new Row(
                 member.number,
                 member.peer.id().hex().substring(0, 16),
                 member.peer.localEndpoint().toString(),
                 status.natType(),
-                (int) status.links().stream().filter(link -> !link.indexed()).count(),
+                (int) status.links().stream()
+                        .filter(link -> !link.indexed())
+                        // Each peer finds out by itself that a link is gone, which takes half a minute.
+                        .filter(link -> net.number(link.peerId())
+                                .filter(other -> net.cuts().apart(member.number, other))
+                                .isEmpty())
+                        .count(),
                 member.received.get(),
                 status.cachePackets());
     }

@@ -64,9 +64,23 @@ public final class StreamJob implements MainJob {
                     peer.label(),
                     /* ordered= */ true,
                     new SplittableRandom(settings.seed() * 31 + number));
-            channels = BankStreams.of(bank, peer, id -> Optional.ofNullable(names.get(id)));
+            channels = BankStreams.of(bank, peer, id -> Optional.ofNullable(names.get(id)), payments());
             peer.handle(PING, this::answer);
             peer.handle(MESSAGE, this::take);
+        }
+
+        private BankStreams.Onlooker payments() {
+            return new BankStreams.Onlooker() {
+                @Override
+                public void sends(PeerId to, byte[] message) {
+                    net.says(number, to, "STREAM", message);
+                }
+
+                @Override
+                public void receives(PeerId from, byte[] message) {
+                    net.hears(number, from, message);
+                }
+            };
         }
 
         private void take(Stream stream) {
@@ -132,7 +146,9 @@ public final class StreamJob implements MainJob {
 
         void publish(byte[] message) {
             seen.add(Bytes.wrap(message));
-            net.published(number, item(message), Bytes.wrap(message).text(), net.nowNs());
+            // Without the number that it begins with.
+            String text = Bytes.wrap(message).text().split(" ", 2)[1];
+            net.published(number, item(message), text, net.nowNs());
             traced("publish", SpanRecord.Kind.PRODUCER, () -> passOn(message, Optional.empty()));
         }
 
@@ -174,8 +190,8 @@ public final class StreamJob implements MainJob {
     private final AtomicInteger lost = new AtomicInteger();
     private final Map<PeerId, Bytes> names = new ConcurrentHashMap<>();
     private boolean snapshots;
-    private int nextNumber;
-    private int publishedSoFar;
+    private final AtomicInteger nextNumber = new AtomicInteger();
+    private final AtomicInteger publishedSoFar = new AtomicInteger();
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
@@ -269,7 +285,7 @@ public final class StreamJob implements MainJob {
     }
 
     private Member add(List<Integer> neighbours) {
-        int number = nextNumber++;
+        int number = nextNumber.getAndIncrement();
         Peer peer = world.peer(options -> options.label("peer-" + number)
                 .srp(false)
                 .gate(net.gate(number))
@@ -319,11 +335,20 @@ public final class StreamJob implements MainJob {
         }
     }
 
+    /** Several things may be asked for at the same time. */
+    private synchronized int draw(int bound) {
+        return random.nextInt(bound);
+    }
+
+    private synchronized List<Topology.Edge> edges(Topology topology, int peers) {
+        return topology.edges(peers, random);
+    }
+
     @Override
     public void pingAround() {
         List<Integer> numbers = List.copyOf(members.keySet());
         int first = numbers.getFirst();
-        ping(first, numbers.get(1 + random.nextInt(numbers.size() - 1)));
+        ping(first, numbers.get(1 + draw(numbers.size() - 1)));
         int pings = Math.min(ROUND_MAX, numbers.size());
         AtomicInteger done = new AtomicInteger();
         new Turns(world).run(pings, PING_TIMEOUT, i -> {
@@ -368,7 +393,7 @@ public final class StreamJob implements MainJob {
     private Member member(int number) {
         Member member = members.get(number);
         if (member == null) {
-            throw new IllegalArgumentException("there is no peer " + number + "; there are " + members.keySet());
+            throw Refusals.noPeer(number, members.keySet());
         }
         return member;
     }
@@ -377,7 +402,8 @@ public final class StreamJob implements MainJob {
     public int publish(int from, String text) {
         Member source = member(from);
         // The same text twice is two messages.
-        byte[] message = Bytes.utf8(++publishedSoFar + " " + text).toArray();
+        byte[] message =
+                Bytes.utf8(publishedSoFar.incrementAndGet() + " " + text).toArray();
         world.spawn("publish from " + from, () -> source.publish(message));
         return counts.awaitReceivers(Bytes.wrap(message), members.size() - 1, world, settings.patience(), progress);
     }
@@ -390,7 +416,16 @@ public final class StreamJob implements MainJob {
         }
         return counts.snapshot(
                 members.size(),
-                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, BankPeer.TOKENS)));
+                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, banks())));
+    }
+
+    private List<BankPeer> banks() {
+        return members.values().stream().map(member -> member.bank).toList();
+    }
+
+    @Override
+    public Optional<String> whyNoSnapshot() {
+        return snapshots ? Optional.empty() : Optional.of(Refusals.noSnapshot(settings, CHANNELS_MAX));
     }
 
     @Override
@@ -445,7 +480,7 @@ public final class StreamJob implements MainJob {
     public void shape(Topology topology) {
         List<Integer> numbers = numbers();
         Set<Topology.Edge> wanted = new TreeSet<>();
-        for (Topology.Edge edge : topology.edges(numbers.size(), random)) {
+        for (Topology.Edge edge : edges(topology, numbers.size())) {
             wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
         }
         plan.become(wanted);
@@ -497,7 +532,7 @@ public final class StreamJob implements MainJob {
         List<Integer> numbers = new ArrayList<>(members.keySet());
         List<Integer> neighbours = new ArrayList<>();
         while (!numbers.isEmpty() && neighbours.size() < 7) {
-            neighbours.add(numbers.remove(/* index */ random.nextInt(numbers.size())));
+            neighbours.add(numbers.remove(/* index */ draw(numbers.size())));
         }
         return add(neighbours).number;
     }

@@ -3,7 +3,13 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MainJobSimulatedTest {
@@ -12,6 +18,29 @@ class MainJobSimulatedTest {
         String first = trace(7);
         assertThat(trace(7)).isEqualTo(first);
         assertThat(trace(8)).isNotEqualTo(first);
+    }
+
+    @Test
+    void what_is_on_its_way_when_a_cut_comes_is_lost_there_and_then() {
+        Set<String> reasons = new TreeSet<>();
+        Watch watch = seen -> {
+            if (seen instanceof Observation.Lost lost) {
+                reasons.add(lost.reason());
+            }
+        };
+        MainJob.Settings settings = MainJob.Settings.of(MainJob.Transport.UDP, 20);
+        try (SimulatedWorld world = SimulatedWorld.seeded(7);
+                MainJob job = MainJob.of(world, settings, Progress.NONE, watch)) {
+            assertThat(job.start()).isTrue();
+            for (int split = 5; split < 15; split++) {
+                world.run(Duration.ofMillis(700));
+                job.partition(List.of(
+                        IntStream.range(0, split).boxed().toList(),
+                        IntStream.range(split, 20).boxed().toList()));
+            }
+            world.run(Duration.ofSeconds(10));
+        }
+        assertThat(reasons).containsExactly("cut");
     }
 
     private static String trace(long seed) {

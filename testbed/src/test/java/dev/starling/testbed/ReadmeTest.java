@@ -3,7 +3,12 @@ package dev.starling.testbed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
+import dev.starling.net.web.RoomPage;
+import dev.starling.net.web.WebDoor;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -21,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
@@ -112,12 +118,31 @@ class ReadmeTest {
     }
 
     @Test
+    void the_room_of_the_manual_runs() throws IOException {
+        // begin
+        try (World world = RealWorld.open()) {
+            Peer peer = world.peer(options -> options.listen("/ip4/127.0.0.1/tcp/0"));
+            BrowserRooms rooms = BrowserRooms.on(peer); // who comes in, which documents, how many: its options
+            RoomPage page = new RoomPage(() -> "", room -> "");
+            try (WebDoor door = WebDoor.open(rooms, WebDoor.Settings.of("127.0.0.1", 0), page);
+                    OpenDocument plan = Documents.on(peer).open("plan", "plan")) {
+                plan.edit(document -> document.text("text").insert(0, "Bread and soup"));
+                plan.presence().show(Map.of("user", Map.of("name", "the kitchen's computer")));
+                System.out.println("http://127.0.0.1:" + door.port() + "/plan");
+            }
+        }
+        // end
+    }
+
+    @Test
     void readme_and_manual_show_the_code_that_is_tested() throws IOException {
         Path root = Path.of("").toAbsolutePath();
         while (!Files.exists(root.resolve("README.md"))) {
             root = root.getParent();
         }
-        String readme = Files.readString(root.resolve("README.md")) + Files.readString(root.resolve("docs/library.md"));
+        String readme = Files.readString(root.resolve("README.md"))
+                + Files.readString(root.resolve("docs/library.md"))
+                + Files.readString(root.resolve("docs/together.md"));
         String test = Files.readString(root.resolve("testbed/src/test/java/dev/starling/testbed/ReadmeTest.java"));
         assertThat(blocks(readme, "```java\n", "```")).isEqualTo(blocks(test, "// begin\n", "        // end\n"));
     }

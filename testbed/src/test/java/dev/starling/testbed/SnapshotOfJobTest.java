@@ -9,9 +9,15 @@ import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.snapshot.SnapshotReport;
 import dev.starling.testbed.MainJob.Transport;
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Snapshots of the main job, whose banks go on paying each other meanwhile. */
 class SnapshotOfJobTest {
@@ -44,6 +50,43 @@ class SnapshotOfJobTest {
             assertThat(report.processes()).hasSize(6);
             assertThat(report.channels()).isEqualTo(12);
             assertThat(job.summary().snapshot()).isPresent();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Transport.class,
+            names = {"UDP", "TCP"})
+    void payments_are_seen_and_none_is_received_before_the_cut_that_was_sent_behind_it(Transport transport) {
+        ObservationLog log = new ObservationLog(100_000);
+        try (World world = SimulatedWorld.seeded(3);
+                MainJob job = MainJob.of(world, settings(world, transport, 8, "ring"), Progress.NONE, log)) {
+            assertThat(job.start()).isTrue();
+            world.sleep(Duration.ofSeconds(2));
+            SnapshotResult result = taken(job, 2);
+            world.sleep(Duration.ofSeconds(1));
+            Map<Bytes, Long> cut = result.recordedNs();
+            assertThat(cut)
+                    .hasSize(8)
+                    .containsEntry(Bytes.utf8("peer-2"), result.report().startedNs());
+            Map<Long, Observation.Sent> sent = new HashMap<>();
+            int[] crossing = new int[2];
+            for (Observation seen : log.since(0, 100_000).observations()) {
+                if (seen instanceof Observation.Sent each && each.kind().equals("STREAM")) {
+                    sent.put(each.message(), each);
+                } else if (seen instanceof Observation.Received each && sent.containsKey(each.message())) {
+                    boolean sentBefore =
+                            sent.get(each.message()).timeNs() <= cut.get(Bytes.utf8("peer-" + each.from()));
+                    boolean receivedBefore = each.timeNs() < cut.get(Bytes.utf8("peer-" + each.to()));
+                    crossing[0] += sentBefore && !receivedBefore ? 1 : 0;
+                    crossing[1] += receivedBefore && !sentBefore ? 1 : 0;
+                }
+            }
+            assertThat(sent).hasSizeGreaterThan(100);
+            assertThat(crossing[0])
+                    .as("on the way when the states were recorded")
+                    .isPositive();
+            assertThat(crossing[1]).as("received before, and sent behind").isZero();
         }
     }
 

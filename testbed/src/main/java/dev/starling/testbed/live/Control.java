@@ -37,7 +37,7 @@ public sealed interface Control {
     /** {@code add}: one more peer, linked to up to seven others. */
     record Add() implements Control {}
 
-    /** {@code kill N}: ends a peer. */
+    /** {@code kill N}: ends a peer; a negative number is that of a seed, −1 for {@code kill seed 1}. */
     record Kill(int peer) implements Control {}
 
     /** {@code cut A B}: nothing passes between two peers any more. */

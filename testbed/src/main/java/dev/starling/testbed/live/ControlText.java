@@ -24,7 +24,7 @@ public final class ControlText {
             "publish [FROM] [TEXT] from a peer, or the first, to all",
             "snapshot [PEER]       of all peers, while they go on",
             "add                   start one more peer",
-            "kill N                end peer N",
+            "kill N                end peer N; kill seed N one of the two seeds",
             "cut A B               nothing passes between two peers any more",
             "heal [A B]            it does again; without peers, all cuts and partitions end",
             "partition 0-4 | 5-9   only peers of the same part still reach each other",
@@ -53,7 +53,7 @@ public final class ControlText {
             case "publish" -> publish(line.strip().substring("publish".length()).strip());
             case "snapshot" -> words.length == 1 ? new Control.Snapshot(-1) : one(words, Control.Snapshot::new);
             case "add" -> alone(words, new Control.Add());
-            case "kill" -> one(words, Control.Kill::new);
+            case "kill" -> kill(words);
             case "cut" -> two(words, Control.Cut::new);
             case "heal" -> words.length == 1 ? new Control.HealAll() : two(words, Control.Heal::new);
             case "partition" -> partition(line.strip().substring("partition".length()));
@@ -83,6 +83,12 @@ public final class ControlText {
             throw new IllegalArgumentException(said(words) + " wants the number of a peer, such as " + words[0] + " 3");
         }
         return control.apply(Integer.parseInt(words[1]));
+    }
+
+    private static Control kill(String[] words) {
+        return words.length == 3 && words[1].equals("seed") && isPeer(words[2]) && !words[2].matches("0+")
+                ? new Control.Kill(-Integer.parseInt(words[2]))
+                : one(words, Control.Kill::new);
     }
 
     private static Control two(String[] words, OfTwo control) {
@@ -217,7 +223,7 @@ public final class ControlText {
             case Control.Publish(int from, String text) -> "publish " + (from < 0 ? "" : from + " ") + text;
             case Control.Snapshot(int initiator) -> initiator < 0 ? "snapshot" : "snapshot " + initiator;
             case Control.Add() -> "add";
-            case Control.Kill(int peer) -> "kill " + peer;
+            case Control.Kill(int peer) -> peer < 0 ? "kill seed " + -peer : "kill " + peer;
             case Control.Cut(int one, int other) -> "cut " + one + " " + other;
             case Control.Heal(int one, int other) -> "heal " + one + " " + other;
             case Control.Partition(List<List<Integer>> parts) ->

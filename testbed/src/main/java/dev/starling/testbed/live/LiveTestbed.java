@@ -3,23 +3,29 @@ package dev.starling.testbed.live;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
+import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job that is up, and the one thread that drives it: takes controls from anywhere, does them in their order, one after
- * the other, lets virtual time pass at the speed that was asked for, and keeps a picture for readers.
+ * A job that is up, and the one thread that drives it: takes controls from anywhere, does them in their order, lets virtual
+ * time pass at the speed that was asked for, and keeps a picture for readers. What is submitted waits for what was submitted
+ * before; what is to be done {@link #now} does not.
  *
  * <p>{@link #submit}, {@link #overview} and {@link #log} are for any thread; {@link #run} is the driving thread's.
  */
@@ -27,6 +33,7 @@ public final class LiveTestbed {
     private static final int CONTROLS_MAX = 1024;
     private static final long OVERVIEW_NS = 250_000_000;
     private static final int OVERVIEW_COST = 20;
+    private static final long PAINTING_NS = 1_000_000;
     private static final long MEND_NS = 5_000_000_000L;
     private static final Duration IDLE = Duration.ofMillis(100);
     private static final Duration SLICE = Duration.ofMillis(50);
@@ -35,7 +42,21 @@ public final class LiveTestbed {
     /** The answer to what has not been done when the testbed ends. */
     public static final ControlAnswer UNANSWERED = ControlAnswer.refused("the testbed has ended");
 
-    private record Asked(Control control, CompletableFuture<ControlAnswer> answer) {}
+    /**
+     * @param alone whether others of its kind wait until it is done
+     * @param quiet whether no log tells of it
+     * @param over set by whoever tells the answer: what was given up has no second one
+     */
+    private record Asked(
+            Control control,
+            CompletableFuture<ControlAnswer> answer,
+            boolean alone,
+            boolean quiet,
+            AtomicBoolean over) {
+        Asked(Control control, boolean alone) {
+            this(control, new CompletableFuture<>(), alone, /* quiet= */ false, new AtomicBoolean());
+        }
+    }
 
     private final World world;
     private final MainJob job;
@@ -48,8 +69,16 @@ public final class LiveTestbed {
     private final BiConsumer<Duration, Control> recorder;
     private Runnable alive = () -> {};
     private final ArrayDeque<Moment> script = new ArrayDeque<>();
+    private Duration endOfScript = Duration.ZERO;
+    private String expectedHash = "";
     private volatile Overview overview;
+    /** What the next one of its kind waits for. */
     private volatile @Nullable Asked current;
+    /** What somebody waits for, the latest first. */
+    private final ConcurrentLinkedDeque<Asked> begun = new ConcurrentLinkedDeque<>();
+
+    private final AtomicInteger underWay = new AtomicInteger();
+    private volatile String topology = "";
     private volatile long mendAtNs = System.nanoTime() + MEND_NS;
     private long paintedNs = System.nanoTime();
     private long paintingNs;
@@ -70,7 +99,7 @@ public final class LiveTestbed {
         obeying = new Obeying(world, job);
         painter = new Painter(world, job);
         pace = Pace.of(world, speed);
-        overview = painter.paint(pace.clock());
+        overview = painter.paint(pace.clock(), topology);
     }
 
     /** Asked by the driving thread many times a second, also while it waits; may throw, which ends what goes on. */
@@ -82,6 +111,11 @@ public final class LiveTestbed {
     /** What was seen so far. */
     public ObservationLog log() {
         return log;
+    }
+
+    /** Why this testbed takes no snapshots; empty where it does. */
+    public String whyNoSnapshot() {
+        return job.whyNoSnapshot().orElse("");
     }
 
     /** The latest snapshots, newest first. */
@@ -107,20 +141,70 @@ public final class LiveTestbed {
      * another one waits.
      */
     public CompletableFuture<ControlAnswer> submit(Control control) {
-        CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
-        if (!queue.offer(new Asked(control, answer))) {
-            answer.complete(ControlAnswer.refused(CONTROLS_MAX + " controls are waiting already; try again later"));
-        }
-        return answer;
+        return ask(control, true);
     }
 
     /** Asks for something as a line, see {@link ControlText}; what cannot be read is answered with the reason. */
     public CompletableFuture<ControlAnswer> submit(String line) {
+        return ask(line, true);
+    }
+
+    /**
+     * As {@link #submit(String)}, begun at once, whatever else is under way: who cuts a network in two and publishes in one half heals
+     * it when he likes, not when the message has given up.
+     */
+    public CompletableFuture<ControlAnswer> now(String line) {
+        return ask(line, false);
+    }
+
+    private CompletableFuture<ControlAnswer> ask(String line, boolean alone) {
         try {
-            return submit(ControlText.parse(line));
+            return ask(ControlText.parse(line), alone);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(ControlAnswer.refused(String.valueOf(e.getMessage())));
         }
+    }
+
+    /**
+     * Lets time pass at this speed, as a page does so that eyes can follow: nobody has asked for that, so that neither the log nor a
+     * recording tells of it.
+     */
+    public CompletableFuture<ControlAnswer> pace(double speed) {
+        return ask(new Asked(
+                new Control.Speed(speed),
+                new CompletableFuture<>(),
+                /* alone= */ false,
+                /* quiet= */ true,
+                new AtomicBoolean()));
+    }
+
+    private CompletableFuture<ControlAnswer> ask(Control control, boolean alone) {
+        return ask(new Asked(control, alone));
+    }
+
+    private CompletableFuture<ControlAnswer> ask(Asked asked) {
+        if (!queue.offer(asked)) {
+            asked.answer.complete(
+                    ControlAnswer.refused(CONTROLS_MAX + " controls are waiting already; try again later"));
+        }
+        return asked.answer;
+    }
+
+    /**
+     * Waits no longer for what was asked last with this line. What it has set going goes on: a message that was published
+     * still arrives.
+     */
+    public ControlAnswer giveUp(String line) {
+        for (Asked asked : begun) {
+            if (ControlText.format(asked.control).equals(line)
+                    && finish(asked, ControlAnswer.refused("given up; what it has begun goes on"))) {
+                if (asked.equals(current)) {
+                    current = null;
+                }
+                return Obeying.answer("given-up", Map.of("command", line), "gave up waiting for: " + line);
+            }
+        }
+        return ControlAnswer.refused("nobody waits for this: " + line);
     }
 
     /** Asks the job something between two moments, where nothing changes; the answer comes soon after. */
@@ -150,7 +234,7 @@ public final class LiveTestbed {
             }
             if (current == null && !waiting.isEmpty()) {
                 begin(waiting.removeFirst());
-            } else if (current == null && mendAtNs - System.nanoTime() < 0) {
+            } else if (current == null && underWay.get() == 0 && mendAtNs - System.nanoTime() < 0) {
                 mend();
             }
             pace.passUntil(scripted());
@@ -161,7 +245,7 @@ public final class LiveTestbed {
 
     /** Begins with a control now, without waiting for it: for replays, whose next moment is known. */
     public CompletableFuture<ControlAnswer> begin(Control control) {
-        Asked asked = new Asked(control, new CompletableFuture<>());
+        Asked asked = new Asked(control, /* alone= */ false);
         begin(asked);
         return asked.answer;
     }
@@ -194,25 +278,50 @@ public final class LiveTestbed {
         repaint(true);
     }
 
-    /** Will do these at their times, before it takes any other control; before {@link #run}. */
+    /** Will begin these at their times; before {@link #run}. */
     public void script(List<Moment> controls) {
         script.addAll(controls);
     }
 
+    /** A replay is over at this time of the world, and says then whether all that happened has the recorded hash; before {@link #run}. */
+    public void expect(Duration at, String traceHash) {
+        endOfScript = at;
+        expectedHash = traceHash;
+    }
+
+    private void compare() {
+        if (world instanceof SimulatedWorld simulated && endOfScript.equals(world.elapsed())) {
+            boolean same = simulated.traceHash().equals(expectedHash);
+            log.saw(new Observation.Obeyed(
+                    world.elapsed().toNanos(),
+                    "replay",
+                    same,
+                    same
+                            ? "exactly the same as the recorded run, until here"
+                            : "not the same as the recorded run: another version of Starling has recorded it"));
+        }
+        endOfScript = Duration.ZERO;
+    }
+
     /** Begins what the script has for now; until when time may pass. Controls that are about time have had their effect. */
     private Duration scripted() {
-        while (current == null && !script.isEmpty()) {
+        while (!script.isEmpty()) {
             Moment first = script.element();
             if (first.at().compareTo(world.elapsed()) > 0) {
                 return first.at();
             }
             script.remove();
             if (!Pace.concerns(first.control())) {
-                begin(new Asked(first.control(), new CompletableFuture<>()));
+                begin(new Asked(first.control(), /* alone= */ false));
             }
         }
-        Duration next = script.isEmpty() ? Pace.NEVER : script.element().at();
-        return next.compareTo(world.elapsed()) > 0 ? next : Pace.NEVER;
+        if (endOfScript.compareTo(world.elapsed()) > 0) {
+            return endOfScript;
+        }
+        if (endOfScript.isPositive()) {
+            compare();
+        }
+        return Pace.NEVER;
     }
 
     /** On sockets links break by themselves, as when the machine has slept; in virtual time a replay has to be exact. */
@@ -221,7 +330,7 @@ public final class LiveTestbed {
         if (world instanceof SimulatedWorld) {
             return;
         }
-        Asked mending = new Asked(new Control.HealAll(), new CompletableFuture<>());
+        Asked mending = new Asked(new Control.HealAll(), /* alone= */ true);
         current = mending;
         world.spawn("mend", () -> {
             try {
@@ -240,11 +349,15 @@ public final class LiveTestbed {
             Asked next = pace.busy() ? queue.poll() : queue.poll(WAIT_MS, TimeUnit.MILLISECONDS);
             for (; next != null; next = queue.poll()) {
                 if (next.control instanceof Control.OfTime time) {
-                    recorder.accept(world.elapsed(), next.control);
+                    if (!next.quiet) {
+                        recorder.accept(world.elapsed(), next.control);
+                    }
                     finish(next, pace.obey(time));
                     repaint(true);
-                } else {
+                } else if (next.alone) {
                     waiting.add(next);
+                } else {
+                    begin(next);
                 }
             }
         } catch (InterruptedException e) {
@@ -259,32 +372,52 @@ public final class LiveTestbed {
             finish(asked, pace.obey(time));
             return;
         }
-        current = asked;
+        if (asked.alone) {
+            current = asked;
+        }
+        if (asked.control instanceof Control.Shape(Topology shape)) {
+            topology = shape.toString();
+        }
+        underWay.incrementAndGet();
+        begun.addFirst(asked);
         world.spawn("control", () -> {
             ControlAnswer answer = UNANSWERED;
             try {
                 answer = obeying.obey(asked.control);
             } finally {
+                begun.remove(asked);
                 finish(asked, answer);
-                current = null;
+                underWay.decrementAndGet();
+                if (asked.equals(current)) {
+                    current = null;
+                }
             }
         });
         pace.pass(Duration.ZERO);
     }
 
-    private void finish(Asked asked, ControlAnswer answer) {
-        log.saw(new Observation.Obeyed(
-                world.elapsed().toNanos(), ControlText.format(asked.control), answer.ok(), answer.text()));
-        asked.answer.complete(answer);
+    /** Tells the answer, unless one was told before. */
+    private boolean finish(Asked asked, ControlAnswer answer) {
+        boolean first = asked.over.compareAndSet(false, true);
+        if (first) {
+            if (!asked.quiet) {
+                log.saw(new Observation.Obeyed(
+                        world.elapsed().toNanos(), ControlText.format(asked.control), answer.ok(), answer.text()));
+            }
+            asked.answer.complete(answer);
+        }
+        return first;
     }
 
     /** A new picture, if the last one is old enough: painting may take a twentieth of the time, not more. */
     private void repaint(boolean now) {
         long nowNs = System.nanoTime();
         if (now || nowNs - paintedNs > Math.max(OVERVIEW_NS, OVERVIEW_COST * paintingNs)) {
-            overview = painter.paint(pace.clock());
+            overview = painter.paint(pace.clock(), topology);
             paintedNs = System.nanoTime();
-            paintingNs = paintedNs - nowNs;
+            // One that was held up by other programs says little: the next picture is not to wait for a minute because
+            // of it.
+            paintingNs = Math.min(paintedNs - nowNs, 2 * paintingNs + PAINTING_NS);
         }
     }
 }

@@ -129,7 +129,8 @@ final class Obeying {
     private ControlAnswer snapshot(int initiator) {
         Optional<SnapshotResult> taken = job.snapshot(initiator);
         if (taken.isEmpty()) {
-            throw new IllegalArgumentException("no snapshot: this transport has none, or it was not over in time");
+            throw new IllegalArgumentException(
+                    job.whyNoSnapshot().orElse("no snapshot: it was not over in time, as when something is cut"));
         }
         remember(new TakenSnapshot(initiator, taken.get()));
         return SnapshotAnswer.of(initiator, taken.get(), job.numbers().size());
@@ -152,7 +153,7 @@ final class Obeying {
             throw new IllegalArgumentException("two peers have to stay; add one first");
         }
         job.kill(peer);
-        return answer("killed", Map.of("peer", peer), "killed peer " + peer);
+        return answer("killed", Map.of("peer", peer), peer < 0 ? "killed seed " + -peer : "killed peer " + peer);
     }
 
     private ControlAnswer shape(Topology topology) {
@@ -161,7 +162,7 @@ final class Obeying {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topology", topology.toString());
         fields.put("links", links);
-        return answer("topology", fields, "topology " + topology + ": " + links + " links so far");
+        return answer("topology", fields, "being linked as " + topology + "; " + links + " links at the moment");
     }
 
     private ControlAnswer latency(Duration min, Duration max) {

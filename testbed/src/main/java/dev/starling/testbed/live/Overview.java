@@ -13,6 +13,7 @@ import java.util.Map;
  * @param links between them, sorted
  * @param cut pairs and parts that are cut, as the controls that would cut them
  * @param drops datagrams lost so far by reason, in the simulated world
+ * @param conditions what applies among the peers
  */
 public record Overview(
         long timeNs,
@@ -21,7 +22,20 @@ public record Overview(
         List<Topology.Edge> links,
         List<String> cut,
         Map<String, Long> drops,
-        MainJob.Summary summary) {
+        MainJob.Summary summary,
+        Conditions conditions) {
+    /** One without a word on conditions. */
+    public Overview(
+            long timeNs,
+            Clock clock,
+            List<MainJob.Row> peers,
+            List<Topology.Edge> links,
+            List<String> cut,
+            Map<String, Long> drops,
+            MainJob.Summary summary) {
+        this(timeNs, clock, peers, links, cut, drops, summary, Conditions.UNKNOWN);
+    }
+
     /**
      * How time passes.
      *

@@ -2,8 +2,11 @@ package dev.starling.testbed.live;
 
 import dev.starling.peer.World;
 import dev.starling.sim.Drop;
+import dev.starling.sim.Latency;
+import dev.starling.sim.LinkModel;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +21,8 @@ final class Painter {
         this.job = job;
     }
 
-    Overview paint(Overview.Clock clock) {
+    /** @param topology the last one that was asked for */
+    Overview paint(Overview.Clock clock, String topology) {
         MainJob.Picture picture = job.picture();
         return new Overview(
                 world.elapsed().toNanos(),
@@ -27,7 +31,18 @@ final class Painter {
                 picture.links(),
                 job.cuts(),
                 drops(),
-                picture.summary());
+                picture.summary(),
+                conditions(topology));
+    }
+
+    private Conditions conditions(String topology) {
+        if (!(world instanceof SimulatedWorld simulated)) {
+            return new Conditions(topology, 0, Duration.ZERO, Duration.ZERO);
+        }
+        LinkModel links = simulated.simulator().links();
+        return links.latency() instanceof Latency.Uniform(Duration min, Duration max)
+                ? new Conditions(topology, links.loss(), min, max)
+                : new Conditions(topology, links.loss(), Duration.ZERO, Duration.ZERO);
     }
 
     private Map<String, Long> drops() {

@@ -51,10 +51,19 @@ public record NatMatrix(Transport transport, List<NatKind> kinds, List<Cell> cel
             return median(Outcome::direct);
         }
 
+        /** After that, of twenty runs that came to a direct connection, nineteen had it. */
+        public Optional<Duration> directMostlyAfter() {
+            return after(Outcome::direct, 0.95);
+        }
+
         private Optional<Duration> median(Function<Outcome, Optional<Duration>> time) {
+            return after(time, 0.5);
+        }
+
+        private Optional<Duration> after(Function<Outcome, Optional<Duration>> time, double share) {
             List<Duration> all =
                     runs.stream().map(time).flatMap(Optional::stream).sorted().toList();
-            return all.isEmpty() ? Optional.empty() : Optional.of(all.get((all.size() - 1) / 2));
+            return all.isEmpty() ? Optional.empty() : Optional.of(all.get((int) (share * (all.size() - 1))));
         }
 
         /** How most of the runs ended. */

@@ -5,6 +5,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.reach.Paths;
 import dev.starling.reach.RelayService;
@@ -32,6 +33,8 @@ public final class NatPair {
     public enum Transport {
         /** libp2p streams over TCP: relays, and both dialing at once. */
         TCP,
+        /** The same with QUIC, too, and so with ways of UDP through hard NATs. */
+        QUIC,
         /** The Stream Relay Protocol over UDP. */
         SRP;
 
@@ -47,7 +50,7 @@ public final class NatPair {
      *
      * @param connected until anything could be said; empty where nothing ever could
      * @param direct until there was no third party in between; empty where one stayed
-     * @param way how: {@code dialed}, {@code tcp-open}, {@code punched}, {@code relayed}
+     * @param way how: {@code dialed}, {@code tcp-open}, {@code punched}, {@code sprayed}, {@code relayed}
      */
     public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way) {}
 
@@ -66,7 +69,11 @@ public final class NatPair {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatPair pair = new NatPair(world, caller, called);
             return switch (transport) {
-                case TCP -> pair.streams();
+                case TCP -> pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
+                case QUIC -> {
+                    world.quic();
+                    yield pair.streams(List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/"));
+                }
                 case SRP -> pair.packets();
             };
         }
@@ -85,19 +92,25 @@ public final class NatPair {
 
     // ---- streams
 
-    private Peer host(NatKind nat, Peer relay) {
-        world.nextNat(nat);
-        return world.peer(options -> options.srp(false)
-                .listen("/ip4/0.0.0.0/tcp/4001")
-                .bootstrap(relay.addresses().getFirst().toString()));
+    private static void listen(PeerOptions options, List<String> ways, int port) {
+        ways.forEach(way -> options.listen(way + port + (way.endsWith("udp/") ? "/quic-v1" : "")));
     }
 
-    private Outcome streams() {
-        Peer relay = world.peer(options -> options.srp(false)
-                .listen("/ip4/0.0.0.0/tcp/9001")
-                .protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE))));
-        Peer one = host(called, relay);
-        Peer other = host(caller, relay);
+    private Peer host(NatKind nat, List<String> ways, Peer relay) {
+        world.nextNat(nat);
+        return world.peer(options -> {
+            listen(options.srp(false), ways, 4001);
+            relay.addresses().forEach(address -> options.bootstrap(address.toString()));
+        });
+    }
+
+    private Outcome streams(List<String> ways) {
+        Peer relay = world.peer(options -> {
+            listen(options.srp(false), ways, 9001);
+            options.protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        });
+        Peer one = host(called, ways, relay);
+        Peer other = host(caller, ways, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
         Duration asked = world.elapsed();
         Connection first;
@@ -116,10 +129,14 @@ public final class NatPair {
 
     /** Others can reach it, by themselves or by way of the relay. */
     private static boolean ready(Peer peer) {
-        return peer.addresses().stream().anyMatch(address -> {
-            boolean relayed = address.has(MultiaddrProtocol.P2P_CIRCUIT);
-            return relayed || address.endpoint().map(at -> !at.ip().isPrivate()).orElse(false);
-        });
+        return !peer.connections().isEmpty()
+                && peer.addresses().stream().anyMatch(address -> {
+                    boolean relayed = address.has(MultiaddrProtocol.P2P_CIRCUIT);
+                    return relayed
+                            || address.endpoint()
+                                    .map(at -> !at.ip().isPrivate())
+                                    .orElse(false);
+                });
     }
 
     private static Optional<Connection> direct(Peer peer, Connection first) {

@@ -25,10 +25,13 @@ public final class Cuts {
         }
     }
 
-    /** Cut links, and the part of each peer that is in one; all others form one more part, 0. */
-    private record State(Set<Pair> pairs, Map<Integer, Integer> parts) {
+    /**
+     * Cut links; the part of each peer that is in one, where all others form one more part, 0; and who is not linked in the
+     * topology, which is no damage.
+     */
+    private record State(Set<Pair> pairs, Map<Integer, Integer> parts, Set<Pair> apart) {
         boolean whole() {
-            return pairs.isEmpty() && parts.isEmpty();
+            return pairs.isEmpty() && parts.isEmpty() && apart.isEmpty();
         }
 
         int part(int peer) {
@@ -36,7 +39,7 @@ public final class Cuts {
         }
     }
 
-    private static final State WHOLE = new State(Set.of(), Map.of());
+    private static final State WHOLE = new State(Set.of(), Map.of(), Set.of());
 
     private volatile State state = WHOLE;
 
@@ -51,7 +54,27 @@ public final class Cuts {
     /** Whether two peers may talk. */
     public boolean passes(int one, int other) {
         State now = state;
-        return now.whole() || (!now.pairs.contains(Pair.of(one, other)) && now.part(one) == now.part(other));
+        return now.whole()
+                || (!now.pairs.contains(Pair.of(one, other))
+                        && !now.apart.contains(Pair.of(one, other))
+                        && now.part(one) == now.part(other));
+    }
+
+    /** Whether a topology keeps two peers apart. */
+    public boolean apart(int one, int other) {
+        return state.apart.contains(Pair.of(one, other));
+    }
+
+    /** Two peers whom the topology does not link may not talk from now on; no cut that anybody would heal. */
+    public synchronized void keepApart(int one, int other) {
+        Set<Pair> apart = new HashSet<>(state.apart);
+        apart.add(Pair.of(one, other));
+        state = new State(state.pairs, state.parts, apart);
+    }
+
+    /** There is another topology: nobody is kept apart. */
+    public synchronized void forgetTopology() {
+        state = new State(state.pairs, state.parts, Set.of());
     }
 
     /** These two may not talk any more. */
@@ -65,7 +88,9 @@ public final class Cuts {
     public synchronized void heal(int one, int other) {
         Set<Pair> pairs = new HashSet<>(state.pairs);
         pairs.remove(Pair.of(one, other));
-        become(pairs, state.parts);
+        Set<Pair> apart = new HashSet<>(state.apart);
+        apart.remove(Pair.of(one, other));
+        state = new State(pairs, state.parts, apart);
     }
 
     /** Only peers of the same list may talk; all others, and the seeds, form one more. Replaces an earlier partition. */
@@ -84,9 +109,9 @@ public final class Cuts {
         become(Set.of(), state.parts);
     }
 
-    /** Everybody may talk again. */
+    /** Everybody may talk again whom the topology links. */
     public synchronized void healAll() {
-        state = WHOLE;
+        become(Set.of(), Map.of());
     }
 
     /** A line for each pair, and one for the partition. */
@@ -98,15 +123,29 @@ public final class Cuts {
             SortedMap<Integer, SortedSet<Integer>> byPart = new TreeMap<>();
             now.parts.forEach((peer, part) ->
                     byPart.computeIfAbsent(part, each -> new TreeSet<>()).add(peer));
-            lines.add("partition "
-                    + byPart.values().stream()
-                            .map(part -> part.stream().map(String::valueOf).collect(Collectors.joining(",")))
-                            .collect(Collectors.joining(" | ")));
+            lines.add("partition " + byPart.values().stream().map(Cuts::ranges).collect(Collectors.joining(" | ")));
         }
         return lines;
     }
 
+    /** Such as {@code 0-4,7}. */
+    private static String ranges(SortedSet<Integer> peers) {
+        StringBuilder text = new StringBuilder();
+        int first = -2;
+        int last = -2;
+        for (int peer : peers) {
+            if (peer != last + 1) {
+                text.append(last > first ? "-" + last : "")
+                        .append(text.isEmpty() ? "" : ",")
+                        .append(peer);
+                first = peer;
+            }
+            last = peer;
+        }
+        return text.append(last > first ? "-" + last : "").toString();
+    }
+
     private void become(Set<Pair> pairs, Map<Integer, Integer> parts) {
-        state = new State(pairs, parts);
+        state = new State(pairs, parts, state.apart);
     }
 }

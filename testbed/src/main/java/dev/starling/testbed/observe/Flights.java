@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages on their way: finds the sending that an arrival belongs to, by sender, receiver and content, since nothing may be
@@ -57,15 +58,34 @@ public final class Flights {
     }
 
     /**
+     * A message will not arrive, as the network says; one that nobody was seen to send is not reported.
+     *
+     * @param reason in words
+     */
+    public synchronized void lost(long nowNs, int from, int to, byte[] content, String reason) {
+        Flight flight = take(new Key(to, hash(content)), Optional.of(from));
+        if (flight != null) {
+            watch.saw(new Observation.Lost(nowNs, flight.message, flight.from, to, flight.kind, reason));
+        }
+    }
+
+    /**
      * A message has arrived; one that nobody was seen to send is not reported.
      *
      * @param from who sent it, where the receiver knows; several may have sent the same
      */
     public synchronized void received(long nowNs, Optional<Integer> from, int to, byte[] content) {
-        Key key = new Key(to, hash(content));
+        Flight flight = take(new Key(to, hash(content)), from);
+        if (flight != null) {
+            watch.saw(new Observation.Received(nowNs, flight.message, flight.from, to, flight.kind, content.length));
+        }
+    }
+
+    /** The oldest one on its way that fits. */
+    private @Nullable Flight take(Key key, Optional<Integer> from) {
         ArrayDeque<Flight> waiting = byContent.get(key);
         if (waiting == null) {
-            return;
+            return null;
         }
         for (Iterator<Flight> each = waiting.iterator(); each.hasNext(); ) {
             Flight flight = each.next();
@@ -75,11 +95,10 @@ public final class Flights {
                     byContent.remove(key);
                 }
                 open.remove(flight.message);
-                watch.saw(
-                        new Observation.Received(nowNs, flight.message, flight.from, to, flight.kind, content.length));
-                return;
+                return flight;
             }
         }
+        return null;
     }
 
     private void forget(long nowNs) {

@@ -10,6 +10,7 @@ import dev.starling.peer.World;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.gnutella.Servent;
 import dev.starling.programs.transfer.Downloads;
+import dev.starling.testbed.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,8 @@ final class GnutellaNet implements OverlayNet {
     private final ConcurrentSkipListMap<Integer, Servent> servents = new ConcurrentSkipListMap<>();
     private final Map<Guid, Searches.Search> byGuid = new ConcurrentHashMap<>();
     private final Map<Guid, Downloads.Download> fetching = new ConcurrentHashMap<>();
+    private final Map<Guid, Path> paths = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Integer> numbers = new ConcurrentHashMap<>();
     private int nextNumber;
 
     GnutellaNet(World world, OverlaySettings settings, Traffic traffic, Downloads downloads) {
@@ -65,6 +68,7 @@ final class GnutellaNet implements OverlayNet {
                 () -> bootstrap(caches),
                 this::hit);
         servents.put(number, servent);
+        numbers.put(servent.address(), number);
         servent.join();
         return number;
     }
@@ -88,6 +92,9 @@ final class GnutellaNet implements OverlayNet {
         Searches.Search search = byGuid.get(hit.guid());
         for (Result result : hit.results()) {
             Downloads.Download known = fetching.get(hit.guid());
+            if (search != null && result.index() == search.file) {
+                answered(search.asker, hit);
+            }
             if (search != null && result.index() == search.file && known == null) {
                 if (searches.found(search, world.elapsed().toNanos(), hit.hops() + 1)) {
                     fetching.put(
@@ -98,6 +105,15 @@ final class GnutellaNet implements OverlayNet {
             } else if (known != null) {
                 known.also(hit.address());
             }
+        }
+    }
+
+    private void answered(int asker, QueryHit hit) {
+        Path path = paths.get(hit.guid());
+        Integer owner = numbers.get(hit.address());
+        if (path != null && owner != null) {
+            path.step(world.elapsed().toNanos(), asker, owner, hit.hops() + 1, 0);
+            path.ends("found");
         }
     }
 
@@ -136,12 +152,14 @@ final class GnutellaNet implements OverlayNet {
     public void begin() {
         byGuid.clear();
         fetching.clear();
+        paths.clear();
         for (Searches.Search search :
                 searches.begin(servents.keySet(), world.elapsed().toNanos())) {
             Servent asker = servents.get(search.asker);
             if (asker != null) {
                 Guid guid = Guid.random(random);
                 byGuid.put(guid, search);
+                paths.put(guid, searches.path(search));
                 asker.search(guid, stock.query(search.file));
             }
         }
@@ -150,6 +168,19 @@ final class GnutellaNet implements OverlayNet {
     @Override
     public Reach reach() {
         return searches.reach(servents.keySet());
+    }
+
+    /** Who is linked to whom, and who answered each search. */
+    @Override
+    public Scene scene() {
+        Set<Topology.Edge> links = new TreeSet<>();
+        servents.forEach((number, servent) -> servent.dialed().forEach(address -> {
+            Integer other = numbers.get(address);
+            if (other != null && servents.containsKey(other)) {
+                links.add(new Topology.Edge(Math.min(number, other), Math.max(number, other)));
+            }
+        }));
+        return new Scene(nodes(), List.copyOf(links), Searches.walks(paths.values()), "");
     }
 
     @Override

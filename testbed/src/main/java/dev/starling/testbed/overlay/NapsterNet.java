@@ -8,14 +8,21 @@ import dev.starling.programs.Traffic;
 import dev.starling.programs.napster.NapsterHub;
 import dev.starling.programs.napster.NapsterPeer;
 import dev.starling.programs.transfer.Downloads;
+import dev.starling.testbed.Topology;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A server and its clients; each round some of them search, and fetch some of what they find. */
 final class NapsterNet implements OverlayNet {
+    /** Its number in pictures, where clients have theirs from 0 on. */
+    private static final int SERVER = -1;
+
     private final World world;
     private final OverlaySettings settings;
     private final Traffic traffic;
@@ -25,6 +32,7 @@ final class NapsterNet implements OverlayNet {
     private final Searches searches;
     private final NapsterHub server;
     private final TreeMap<Integer, NapsterPeer> clients = new TreeMap<>();
+    private final Map<Integer, Path> paths = new ConcurrentHashMap<>();
     private boolean serverUp = true;
     private int nextNumber;
 
@@ -75,11 +83,26 @@ final class NapsterNet implements OverlayNet {
         }
         for (NapsterMessage.Result result : found.results()) {
             if (!result.nick().equals(NapsterPeer.nick(peer.number))) {
+                answered(peer.number, result.nick());
                 if (searches.found(search, world.elapsed().toNanos(), 1)) {
                     peer.fetch(result.nick(), result.tune().file());
                 }
                 return;
             }
+        }
+    }
+
+    private void answered(int asker, String nick) {
+        Path path = paths.get(asker);
+        if (path != null) {
+            long nowNs = world.elapsed().toNanos();
+            path.step(nowNs, asker, SERVER, 1, 0);
+            for (int number = 0; number < nextNumber; number++) {
+                if (NapsterPeer.nick(number).equals(nick)) {
+                    path.step(nowNs, SERVER, number, 2, 0);
+                }
+            }
+            path.ends("found");
         }
     }
 
@@ -132,10 +155,12 @@ final class NapsterNet implements OverlayNet {
 
     @Override
     public void begin() {
+        paths.clear();
         for (Searches.Search search :
                 searches.begin(clients.keySet(), world.elapsed().toNanos())) {
             NapsterPeer asker = clients.get(search.asker);
             if (asker != null) {
+                paths.put(search.asker, searches.path(search));
                 asker.search(stock.query(search.file));
             }
         }
@@ -144,6 +169,22 @@ final class NapsterNet implements OverlayNet {
     @Override
     public Reach reach() {
         return searches.reach(clients.keySet());
+    }
+
+    /** The server in the middle, those who are logged in there, and whom it named to each who asked. */
+    @Override
+    public Scene scene() {
+        List<OverlayPicture.Node> nodes = nodes();
+        List<Topology.Edge> links = new ArrayList<>();
+        if (serverUp) {
+            nodes.addFirst(new OverlayPicture.Node(SERVER, Double.NaN, false, Double.NaN));
+            clients.forEach((number, client) -> {
+                if (client.isLoggedIn()) {
+                    links.add(new Topology.Edge(SERVER, number));
+                }
+            });
+        }
+        return new Scene(nodes, links, Searches.walks(paths.values()), "");
     }
 
     @Override

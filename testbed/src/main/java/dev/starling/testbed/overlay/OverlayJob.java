@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * N peers of an overlay in a world that the caller closes, and rounds in which they publish or search while some are killed
@@ -20,18 +21,23 @@ public final class OverlayJob implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(20);
     private static final int AT_ONCE = 10;
     private static final int PEERS_LEFT_MIN = 2;
+    private static final long PAINTED_NS = 100_000_000;
+    private static final int PAINTING = 20;
 
     private final World world;
-    private final OverlaySettings settings;
+    private OverlaySettings settings;
     private final Progress progress;
     private final Runnable checking;
     private final Traffic traffic = new Traffic();
     private final Downloads downloads = new Downloads(FileStock::compare);
-    private final OverlayNet net;
+    private OverlayNet net;
     private final SplittableRandom fate;
     private final List<OverlayRound> rounds = new ArrayList<>();
     private final List<Killing> killings = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
+
+    private @Nullable Onlooker onlooker;
+    private long paintNs = System.nanoTime();
 
     private record Killing(String what, int round) {}
 
@@ -46,12 +52,28 @@ public final class OverlayJob implements AutoCloseable {
         this.progress = progress;
         this.checking = checking;
         fate = new SplittableRandom(~settings.seed());
-        net = switch (settings.kind()) {
+        net = net(world, settings, traffic, downloads);
+    }
+
+    private static OverlayNet net(World world, OverlaySettings settings, Traffic traffic, Downloads downloads) {
+        return switch (settings.kind()) {
             case GOSSIP, PLUMTREE -> new SpreadNet(world, settings, traffic);
             case GOSSIPSUB -> new TopicNet(world, settings, traffic);
+            case KADEMLIA -> new KademliaNet(world, settings, traffic);
             case GNUTELLA -> new GnutellaNet(world, settings, traffic, downloads);
             case NAPSTER -> new NapsterNet(world, settings, traffic, downloads);
         };
+    }
+
+    /** As many peers as before begin anew, with another overlay. */
+    private String become(OverlayKind kind) {
+        int peers = Math.max(OverlaySettings.PEERS_MIN, net.alive().size());
+        net.close();
+        settings = settings.of(kind, peers);
+        net = net(world, settings, traffic, downloads);
+        boolean started = start();
+        return happened(
+                peers + " peers begin anew with " + kind + (started ? "" : ", and not all were linked in time"));
     }
 
     /** Starts all peers; false when they were not all linked, and reached by a first message, within the patience. */
@@ -88,6 +110,7 @@ public final class OverlayJob implements AutoCloseable {
         Duration end = world.elapsed().plus(atMost);
         while (!done.getAsBoolean()) {
             checking.run();
+            paint();
             Duration left = end.minus(world.elapsed());
             if (!left.isPositive()) {
                 return done.getAsBoolean();
@@ -174,6 +197,48 @@ public final class OverlayJob implements AutoCloseable {
         return what;
     }
 
+    /**
+     * Does what was asked for.
+     *
+     * @return what was done, in words
+     * @throws IllegalArgumentException when that is not possible
+     */
+    public String obey(OverlayControl control) {
+        return switch (control) {
+            case OverlayControl.Kill(Victims victims) -> "killed " + kill(victims);
+            case OverlayControl.Join(int count) -> {
+                int first = add();
+                int latest = first;
+                for (int i = 1; i < count; i++) {
+                    latest = add();
+                }
+                yield count == 1 ? "peer " + first + " joins" : "peers " + first + " to " + latest + " join";
+            }
+            case OverlayControl.Partition(List<List<Integer>> parts) -> {
+                parts.forEach(this::requireAlive);
+                net.partition(parts);
+                yield happened("a partition");
+            }
+            case OverlayControl.Split(double share) -> {
+                List<Integer> drawn = draw(share);
+                net.partition(List.of(drawn));
+                yield happened("a partition cuts off " + drawn.size() + " of "
+                        + net.alive().size() + " peers");
+            }
+            case OverlayControl.Heal() -> {
+                net.heal();
+                yield happened("the partition is over");
+            }
+            case OverlayControl.Hostile(int count) -> happened(net.hostile(count));
+            case OverlayControl.Become(OverlayKind kind) -> become(kind);
+        };
+    }
+
+    private String happened(String what) {
+        events.add(what);
+        return what;
+    }
+
     private List<Integer> draw(double share) {
         List<Integer> all = new ArrayList<>(net.alive());
         int count = Math.max(1, (int) Math.round(share * all.size()));
@@ -184,12 +249,16 @@ public final class OverlayJob implements AutoCloseable {
         return chosen;
     }
 
-    private void killAll(List<Integer> chosen) {
-        for (int peer : chosen) {
+    private void requireAlive(List<Integer> peers) {
+        for (int peer : peers) {
             if (!net.alive().contains(peer)) {
                 throw new IllegalArgumentException("there is no peer " + peer + "; there are " + net.alive());
             }
         }
+    }
+
+    private void killAll(List<Integer> chosen) {
+        requireAlive(chosen);
         if (net.alive().size() - chosen.size() < PEERS_LEFT_MIN) {
             throw new IllegalArgumentException("two peers have to stay; there are " + net.alive());
         }
@@ -205,6 +274,36 @@ public final class OverlayJob implements AutoCloseable {
         int number = net.add();
         events.add("peer " + number + " joined");
         return number;
+    }
+
+    /** Shows itself ten times a second from here on, or less often: painting takes a twentieth of the time at most. */
+    public void show(Onlooker to) {
+        onlooker = to;
+    }
+
+    private void paint() {
+        Onlooker present = onlooker;
+        long beganNs = System.nanoTime();
+        if (present == null || beganNs < paintNs || !present.isThere()) {
+            return;
+        }
+        present.sees(picture());
+        long endedNs = System.nanoTime();
+        paintNs = endedNs + Math.max(PAINTED_NS, PAINTING * (endedNs - beganNs));
+    }
+
+    /** As it is now. */
+    OverlayPicture picture() {
+        OverlayNet.Scene scene = net.scene();
+        return new OverlayPicture(
+                world.name(),
+                settings.kind(),
+                world.elapsed().toNanos() / 1e6,
+                scene.peers(),
+                scene.links(),
+                scene.walks(),
+                scene.cut(),
+                List.copyOf(rounds));
     }
 
     /** What has happened so far. */

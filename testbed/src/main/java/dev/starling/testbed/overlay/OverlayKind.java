@@ -12,13 +12,15 @@ public enum OverlayKind {
     PLUMTREE,
     /** A topic of gossipsub, as other libp2p programs have it. */
     GOSSIPSUB,
+    /** A Kademlia network, as other libp2p programs have it: peers and providers are found by keys. */
+    KADEMLIA,
     /** Gnutella's search by flooding, protocol 0.4 or 0.6, and transfers between servents. */
     GNUTELLA,
     /** A Napster server's index, and transfers between clients. */
     NAPSTER;
 
     /**
-     * Parses {@code gossip}, {@code plumtree}, {@code gossipsub}, {@code gnutella} or {@code napster}.
+     * Parses {@code gossip}, {@code plumtree}, {@code gossipsub}, {@code kademlia}, {@code gnutella} or {@code napster}.
      *
      * @throws IllegalArgumentException for anything else
      */
@@ -32,8 +34,13 @@ public enum OverlayKind {
                 + Arrays.stream(values()).map(OverlayKind::toString).collect(Collectors.joining(", ")));
     }
 
-    /** Whether it finds files; the others bring messages to everybody. */
+    /** Whether it finds something; the others bring messages to everybody. */
     public boolean searches() {
+        return this == KADEMLIA || transfers();
+    }
+
+    /** Whether what is found is fetched, too. */
+    public boolean transfers() {
         return this == GNUTELLA || this == NAPSTER;
     }
 

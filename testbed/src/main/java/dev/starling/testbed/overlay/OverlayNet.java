@@ -1,5 +1,10 @@
 package dev.starling.testbed.overlay;
 
+import dev.starling.testbed.Topology;
+import dev.starling.testbed.overlay.OverlayPicture.Node;
+import dev.starling.testbed.overlay.OverlayPicture.Walk;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedSet;
 
 /** The peers of one overlay, and what they did in a round. Driven by one thread. */
@@ -29,6 +34,25 @@ interface OverlayNet extends AutoCloseable {
         throw new IllegalArgumentException("there is no root in this overlay; kill a share such as 30%, or a peer");
     }
 
+    /** Only peers of the same part still reach each other; all others form one more. */
+    default void partition(List<List<Integer>> parts) {
+        throw new IllegalArgumentException("a partition goes with gossipsub and kademlia");
+    }
+
+    /** Ends a partition. */
+    default void heal() {
+        throw new IllegalArgumentException("a partition goes with gossipsub and kademlia");
+    }
+
+    /**
+     * Starts peers that work against the others.
+     *
+     * @return what they do, in words
+     */
+    default String hostile(int count) {
+        throw new IllegalArgumentException("hostile peers go with gossipsub and kademlia");
+    }
+
     /** The numbers of those that are up. */
     SortedSet<Integer> alive();
 
@@ -43,6 +67,23 @@ interface OverlayNet extends AutoCloseable {
 
     /** What has become of it so far. */
     Reach reach();
+
+    /** How it looks. */
+    default Scene scene() {
+        return new Scene(nodes(), List.of(), List.of(), "");
+    }
+
+    /** Those that are up, in the order of their numbers around a ring. */
+    default List<Node> nodes() {
+        List<Node> nodes = new ArrayList<>();
+        SortedSet<Integer> alive = alive();
+        int all = alive.isEmpty() ? 1 : alive.last() + 1;
+        alive.forEach(number -> nodes.add(new Node(number, (double) number / all, false, Double.NaN)));
+        return nodes;
+    }
+
+    /** What a net has for an {@link OverlayPicture}. */
+    record Scene(List<Node> peers, List<Topology.Edge> links, List<Walk> walks, String cut) {}
 
     @Override
     void close();

@@ -68,15 +68,20 @@ public record OverlaySettings(
         }
     }
 
-    /** On loopback, a second a round; two where so many peers share one machine that gossip takes longer. */
+    /** On loopback, a second a round; two where so many peers share one machine that gossip takes longer, or lookups shake many hands. */
     public static OverlaySettings of(OverlayKind kind, int peers, long seed) {
-        Duration every = Duration.ofSeconds(peers > MANY ? 2 : 1);
+        Duration every = Duration.ofSeconds(peers > MANY || kind == OverlayKind.KADEMLIA ? 2 : 1);
         return new OverlaySettings(kind, peers, GnutellaVersion.V0_4, "127.0.0.1", seed, every, Duration.ofSeconds(30));
     }
 
     /** For virtual time, where messages take 20 to 120 ms: two seconds a round. */
     public OverlaySettings simulated() {
         return new OverlaySettings(kind, peers, version, "0.0.0.0", seed, Duration.ofSeconds(2), patience);
+    }
+
+    /** The same for another overlay. */
+    OverlaySettings of(OverlayKind other, int number) {
+        return new OverlaySettings(other, number, version, listenHost, seed, every, patience);
     }
 
     /** With another protocol of Gnutella. */

@@ -1,6 +1,8 @@
 package dev.starling.testbed.overlay;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,19 @@ final class Searches {
         fetched = 0;
         byAsker = Map.copyOf(drawn);
         return List.copyOf(drawn.values());
+    }
+
+    /** Where the answers to a search will be written down. */
+    Path path(Search search) {
+        return new Path(search.number + 1, search.asker, stock.query(search.file), Double.NaN, search.beganNs);
+    }
+
+    /** As the page shows them, in the order of their numbers. */
+    static List<OverlayPicture.Walk> walks(Collection<Path> paths) {
+        return paths.stream()
+                .map(Path::walk)
+                .sorted(Comparator.comparingInt(OverlayPicture.Walk::number))
+                .toList();
     }
 
     private boolean has(int peer, int file) {

@@ -1,12 +1,14 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.epidemic.Delivered;
 import dev.starling.epidemic.Item;
 import dev.starling.peer.World;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.spread.SpreadPeer;
+import dev.starling.testbed.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Peers of gossip or Plumtree; each round the one with the lowest number publishes. */
 final class SpreadNet implements OverlayNet {
-    private record Round(long id, int source, long beganNs, Arrivals arrivals) {}
+    private record Round(int source, Arrivals arrivals, Path path) {}
+
+    private static final int CONTACTS = 4;
 
     private final World world;
     private final SpreadPeer.Settings own;
@@ -28,9 +32,10 @@ final class SpreadNet implements OverlayNet {
     private final SplittableRandom random;
     private final TreeMap<Integer, SpreadPeer> peers = new TreeMap<>();
     private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
+    private final Map<PeerId, Integer> numbers = new ConcurrentHashMap<>();
     private int nextNumber;
     private long nextId = 1;
-    private Round last = new Round(0, -1, 0, new Arrivals());
+    private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
 
     SpreadNet(World world, OverlaySettings settings, Traffic traffic) {
         this.world = world;
@@ -43,21 +48,30 @@ final class SpreadNet implements OverlayNet {
     @Override
     public int add() {
         int number = nextNumber++;
-        SpreadPeer peer = new SpreadPeer(world, own, number, random.split(), traffic, this::delivered);
-        // Through anybody who is there: all through one would leave it in the middle of a star.
+        SplittableRandom its = random.split();
+        // Anybody who is there: all through one would leave it in the middle of a star.
+        // Several, as one may die before the newcomer has heard of others.
         List<SpreadPeer> others = List.copyOf(peers.values());
-        peer.join(
-                others.isEmpty()
-                        ? peer.address()
-                        : others.get(random.nextInt(others.size())).address());
+        int first = others.isEmpty() ? 0 : random.nextInt(others.size());
+        List<Multiaddr> contacts = new ArrayList<>();
+        for (int i = 0; i < Math.min(CONTACTS, others.size()); i++) {
+            contacts.add(others.get((first + i) % others.size()).address());
+        }
+        SpreadPeer peer = new SpreadPeer(world, own, number, contacts, its, traffic, this::delivered);
+        peer.join(contacts.isEmpty() ? peer.address() : contacts.getFirst());
         peers.put(number, peer);
+        numbers.put(peer.peer.peerId(), number);
         return number;
     }
 
     private void delivered(SpreadPeer peer, Delivered delivered) {
         Round round = rounds.get(delivered.item().id());
         if (round != null && peer.number != round.source()) {
-            round.arrivals().note(peer.number, world.elapsed().toNanos() - round.beganNs(), delivered.hops());
+            long nowNs = world.elapsed().toNanos();
+            round.arrivals().note(peer.number, nowNs - round.path().beganNs, delivered.hops());
+            peer.bringer(delivered.item().id())
+                    .map(numbers::get)
+                    .ifPresent(via -> round.path().step(nowNs, via, peer.number, delivered.hops(), 0));
         }
     }
 
@@ -101,9 +115,13 @@ final class SpreadNet implements OverlayNet {
         rounds.clear();
         SpreadPeer source = peers.firstEntry().getValue();
         long id = nextId++;
-        last = new Round(id, source.number, world.elapsed().toNanos(), new Arrivals());
+        String text = "message " + id + " of " + source.peer.label();
+        last = new Round(
+                source.number,
+                new Arrivals(),
+                new Path(1, source.number, text, Double.NaN, world.elapsed().toNanos()));
         rounds.put(id, last);
-        source.publish(new Item(id, Bytes.utf8("message " + id + " of " + source.peer.label())));
+        source.publish(new Item(id, Bytes.utf8(text)));
     }
 
     @Override
@@ -112,6 +130,19 @@ final class SpreadNet implements OverlayNet {
         others.removeIf(number -> number == last.source());
         int reached = (int) others.stream().filter(last.arrivals()::has).count();
         return last.arrivals().reach(others.size(), others.size(), reached);
+    }
+
+    /** HyParView's links, and the way of this round's message. */
+    @Override
+    public Scene scene() {
+        Set<Topology.Edge> links = new TreeSet<>();
+        peers.forEach((number, peer) -> peer.neighbours().forEach(id -> {
+            Integer other = numbers.get(id);
+            if (other != null && peers.containsKey(other)) {
+                links.add(new Topology.Edge(Math.min(number, other), Math.max(number, other)));
+            }
+        }));
+        return new Scene(nodes(), List.copyOf(links), List.of(last.path().walk()), "");
     }
 
     @Override

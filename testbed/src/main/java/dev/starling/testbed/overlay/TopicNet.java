@@ -1,13 +1,17 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.gossipsub.Verdict;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.programs.Traffic;
+import dev.starling.testbed.Topology;
+import dev.starling.testbed.overlay.OverlayPicture.Node;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,55 +26,45 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Hosts in a topic of gossipsub; each round the one with the lowest number publishes. */
 final class TopicNet implements OverlayNet {
     private static final String TOPIC = "testbed";
-    /** Whom a newcomer is told of; more neighbours come by themselves. */
-    private static final int KNOWN = 4;
 
-    private record Member(int number, Peer peer, Gossip gossip, Topic topic) {}
+    private record Member(Peer peer, Gossip gossip, Topic topic) {}
 
-    private record Round(int source, long beganNs, Arrivals arrivals) {}
+    private record Round(int source, Arrivals arrivals, Path path) {}
 
     private final World world;
-    private final OverlaySettings settings;
     private final Traffic traffic;
-    private final SplittableRandom random;
+    private final OverlayHosts hosts;
     private final TreeMap<Integer, Member> members = new TreeMap<>();
     private final Map<String, Round> rounds = new ConcurrentHashMap<>();
     /** What each has sent by the last time that was asked for. */
     private final Map<Integer, Traffic.Count> counted = new TreeMap<>();
 
-    private int nextNumber;
     private int nextRound;
-    private Round last = new Round(-1, 0, new Arrivals());
+    private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
 
     TopicNet(World world, OverlaySettings settings, Traffic traffic) {
         this.world = world;
-        this.settings = settings;
         this.traffic = traffic;
-        random = new SplittableRandom(settings.seed());
+        hosts = new OverlayHosts(world, settings, new SplittableRandom(settings.seed()));
     }
 
     @Override
     public int add() {
-        int number = nextNumber++;
-        List<Member> others = new ArrayList<>(members.values());
-        Peer peer = world.peer(options -> {
-            options.srp(false).label("peer-" + number).listen("/ip4/" + settings.listenHost() + "/tcp/0");
-            for (int i = 0; i < KNOWN && !others.isEmpty(); i++) {
-                Member known = others.remove(random.nextInt(others.size()));
-                options.bootstrap(known.peer.addresses().getFirst().toString());
-            }
-        });
+        int number = hosts.open();
+        Peer peer = hosts.peer(number);
         Gossip gossip = Gossip.on(peer);
         Topic topic = gossip.topic(TOPIC);
         topic.subscribe(message -> delivered(number, message));
-        members.put(number, new Member(number, peer, gossip, topic));
+        members.put(number, new Member(peer, gossip, topic));
         return number;
     }
 
     private void delivered(int number, TopicMessage message) {
         Round round = rounds.get(message.text());
         if (round != null) {
-            round.arrivals.note(number, world.elapsed().toNanos() - round.beganNs, /* hops= */ 0);
+            long nowNs = world.elapsed().toNanos();
+            round.arrivals.note(number, nowNs - round.path.beganNs, /* hops= */ 0);
+            hosts.number(message.via()).ifPresent(via -> round.path.step(nowNs, via, number, 0, 0));
         }
     }
 
@@ -84,15 +78,28 @@ final class TopicNet implements OverlayNet {
 
     @Override
     public void kill(int number) {
-        Member member = members.remove(number);
-        if (member != null) {
-            end(member);
-        }
+        hosts.kill(number);
+        members.remove(number);
     }
 
-    /** Beside the caller: it takes its time over connections, and the dead have none. */
-    private void end(Member member) {
-        world.spawn("closing peer " + member.number, member.peer::close);
+    @Override
+    public void partition(List<List<Integer>> parts) {
+        hosts.partition(parts);
+    }
+
+    @Override
+    public void heal() {
+        hosts.heal();
+    }
+
+    /** They are in the topic and in meshes, and pass nothing on. */
+    @Override
+    public String hostile(int count) {
+        for (int i = 0; i < count; i++) {
+            Peer peer = hosts.peer(hosts.openHostile(world.newIdentity()));
+            Gossip.on(peer).topic(TOPIC, options -> options.validator(message -> Verdict.IGNORE));
+        }
+        return count + " peers that are in the topic and pass nothing on";
     }
 
     @Override
@@ -115,36 +122,75 @@ final class TopicNet implements OverlayNet {
     @Override
     public void begin() {
         rounds.clear();
-        Member source = members.firstEntry().getValue();
-        String text = "message " + nextRound++ + " of " + source.peer.label();
-        last = new Round(source.number, world.elapsed().toNanos(), new Arrivals());
+        int source = members.firstKey();
+        String text = "message " + nextRound++ + " of peer " + source;
+        last = new Round(
+                source,
+                new Arrivals(),
+                new Path(1, source, text, Double.NaN, world.elapsed().toNanos()));
         rounds.put(text, last);
-        source.topic.publish(text);
+        members.firstEntry().getValue().topic.publish(text);
     }
 
     @Override
     public Reach reach() {
-        int others = members.size() - (members.containsKey(last.source) ? 1 : 0);
-        int reached = (int) members.keySet().stream().filter(last.arrivals::has).count();
-        return last.arrivals.reach(others, others, reached);
+        List<Integer> others = new ArrayList<>(members.keySet());
+        others.removeIf(number -> number == last.source);
+        int possible = (int) others.stream()
+                .filter(number -> hosts.mayTalk(last.source, number))
+                .count();
+        int reached = (int) others.stream().filter(last.arrivals::has).count();
+        return last.arrivals.reach(others.size(), possible, reached);
     }
 
     @Override
     public void count() {
-        members.values().forEach(member -> {
+        members.forEach((number, member) -> {
             SortedMap<String, Long> counters = member.gossip.counters();
             Traffic.Count now = new Traffic.Count(
                     counters.getOrDefault("sent", 0L),
                     counters.getOrDefault("sent-bytes", 0L),
                     counters.getOrDefault("duplicates", 0L));
-            Traffic.Count before = counted.put(member.number, now);
+            Traffic.Count before = counted.put(number, now);
             traffic.add(before == null ? now : now.minus(before));
         });
     }
 
+    /** The mesh, and what neighbours think of each. */
+    @Override
+    public Scene scene() {
+        Set<Topology.Edge> mesh = new TreeSet<>();
+        Map<Integer, List<Double>> scores = new HashMap<>();
+        members.forEach((number, member) -> {
+            for (PeerId peer : member.topic.mesh()) {
+                hosts.number(peer)
+                        .ifPresent(
+                                other -> mesh.add(new Topology.Edge(Math.min(number, other), Math.max(number, other))));
+            }
+            member.gossip
+                    .scores()
+                    .forEach((peer, score) -> hosts.number(peer)
+                            .ifPresent(other -> scores.computeIfAbsent(other, none -> new ArrayList<>())
+                                    .add(score)));
+        });
+        List<Node> nodes = new ArrayList<>();
+        int all = hosts.opened();
+        hosts.numbers().forEach(number -> nodes.add(node(number, all, false, scores)));
+        hosts.hostile().forEach(number -> nodes.add(node(number, all, true, scores)));
+        return new Scene(nodes, List.copyOf(mesh), List.of(last.path.walk()), hosts.cut());
+    }
+
+    private static Node node(int number, int all, boolean hostile, Map<Integer, List<Double>> scores) {
+        double score = scores.getOrDefault(number, List.of()).stream()
+                .mapToDouble(Double::doubleValue)
+                .average()
+                .orElse(Double.NaN);
+        return new Node(number, (double) number / all, hostile, score);
+    }
+
     @Override
     public void close() {
-        members.values().forEach(this::end);
+        hosts.close();
         members.clear();
     }
 }

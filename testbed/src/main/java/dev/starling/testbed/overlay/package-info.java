@@ -7,6 +7,7 @@
  *     │
  *     ├─ SpreadNet     programs.spread: HyParView below, gossip or Plumtree over its links
  *     ├─ TopicNet      topics: hosts in a topic of gossipsub
+ *     ├─ KademliaNet   dht: hosts in a Kademlia network
  *     ├─ GnutellaNet   programs.gnutella, with files from a FileStock
  *     └─ NapsterNet    programs.napster, the same
  * </pre>

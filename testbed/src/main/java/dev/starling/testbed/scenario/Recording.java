@@ -95,14 +95,59 @@ public record Recording(
 
     /** The lines of a run that goes on: it has no end yet. */
     public static String text(boolean simulated, MainJob.Settings settings, List<Moment> controls) {
+        return text(simulated, settings, Scenario.Links.DEFAULT, controls);
+    }
+
+    /** The same, of a run whose links are like this at the beginning. */
+    public static String text(
+            boolean simulated, MainJob.Settings settings, Scenario.Links links, List<Moment> controls) {
         StringBuilder text = new StringBuilder();
-        text.append(head(simulated, settings, Scenario.Links.DEFAULT)).append('\n');
+        text.append(head(simulated, settings, links)).append('\n');
         controls.forEach(
                 moment -> text.append(line(moment.at(), moment.control())).append('\n'));
         return text.toString();
     }
 
-    /** How it began, and what was asked. */
+    /** A run that is to begin like this, with usual links and nothing asked of it. */
+    public static Recording beginning(boolean simulated, MainJob.Settings settings) {
+        return new Recording(
+                simulated,
+                settings.transport(),
+                settings.peers(),
+                settings.topology(),
+                settings.seed(),
+                settings.patience(),
+                settings.banks(),
+                Scenario.Links.DEFAULT,
+                List.of(),
+                Duration.ZERO,
+                "");
+    }
+
+    /** A simulated run that is to begin as a scenario does. */
+    public static Recording beginning(Scenario scenario) {
+        MainJob.Settings settings = scenario.settings(true);
+        return new Recording(
+                true,
+                settings.transport(),
+                settings.peers(),
+                settings.topology(),
+                settings.seed(),
+                settings.patience(),
+                settings.banks(),
+                scenario.links(),
+                List.of(),
+                Duration.ZERO,
+                "");
+    }
+
+    /** The same from another seed, with nothing asked of it. */
+    public Recording from(long otherSeed) {
+        return new Recording(
+                simulated, transport, peers, topology, otherSeed, patience, banks, links, List.of(), Duration.ZERO, "");
+    }
+
+    /** How it began, and what was asked; without what a plan has no place for, such as loss. */
     public RunPlan plan() {
         return new RunPlan(simulated, seed, peers, topology, transport, controls);
     }

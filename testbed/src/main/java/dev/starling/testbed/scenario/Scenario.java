@@ -20,6 +20,7 @@ import java.util.SortedMap;
  * @param events in the order of their times
  * @param lasts how long after the start it ends, at least
  * @param checks what has to hold: the names and values of {@link dev.starling.testbed.check.Checks}
+ * @param lesson whether the page waits for the reader's hand before each event
  */
 public record Scenario(
         String name,
@@ -34,7 +35,28 @@ public record Scenario(
         Links links,
         List<Event> events,
         Duration lasts,
-        SortedMap<String, String> checks) {
+        SortedMap<String, String> checks,
+        boolean lesson) {
+    /** One that goes on by itself. */
+    public Scenario(
+            String name,
+            String about,
+            boolean simulated,
+            MainJob.Transport transport,
+            int peers,
+            Topology topology,
+            long seed,
+            Duration patience,
+            boolean whole,
+            Links links,
+            List<Event> events,
+            Duration lasts,
+            SortedMap<String, String> checks) {
+        this(
+                name, about, simulated, transport, peers, topology, seed, patience, whole, links, events, lasts, checks,
+                false);
+    }
+
     /**
      * What paths do in the simulated world.
      *
@@ -51,8 +73,39 @@ public record Scenario(
      *
      * @param at after the start
      * @param expect fields of the answer and their values, as text; {@code ok = false} where it has to be refused
+     * @param say a caption that stands before it; empty for none
+     * @param see what there was to be seen, told afterwards; empty for none
+     * @param press what stands on the button that does it; empty for the line itself
+     * @param show the view of the page that it is seen in, one of {@link #VIEWS}; empty for the one that is open
      */
-    public record Event(Duration at, Control control, Map<String, String> expect) {}
+    public record Event(
+            Duration at,
+            Control control,
+            Map<String, String> expect,
+            String say,
+            String see,
+            String press,
+            String show) {
+        /** The views of the page. */
+        public static final List<String> VIEWS = List.of("network", "spacetime", "traces", "snapshots", "charts");
+
+        /** Checks the view. */
+        public Event {
+            if (!show.isEmpty() && !VIEWS.contains(show)) {
+                throw new IllegalArgumentException("there is no view \"" + show + "\"; there are " + VIEWS);
+            }
+        }
+
+        /** One with captions alone. */
+        public Event(Duration at, Control control, Map<String, String> expect, String say, String see) {
+            this(at, control, expect, say, see, "", "");
+        }
+
+        /** One without captions. */
+        public Event(Duration at, Control control, Map<String, String> expect) {
+            this(at, control, expect, "", "");
+        }
+    }
 
     /** Checks the bounds. */
     public Scenario {
@@ -75,7 +128,7 @@ public record Scenario(
     public Scenario seed(long value) {
         return new Scenario(
                 name, about, simulated, transport, peers, topology, value, patience, whole, links, events, lasts,
-                checks);
+                checks, lesson);
     }
 
     /** What the job needs to know. */

@@ -45,7 +45,8 @@ public final class ScenarioFile {
             "lasts",
             "links",
             "event",
-            "checks");
+            "checks",
+            "lesson");
     private static final Set<String> LINK_KEYS = Set.of("latency", "loss", "nat", "kbit-per-second");
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
@@ -60,6 +61,29 @@ public final class ScenarioFile {
      * @throws IllegalArgumentException that names the key, the value and what was expected
      */
     public static Scenario parse(String text) {
+        JsonNode root = root(text);
+        known(root, KEYS, "");
+        List<Scenario.Event> events = events(root);
+        Duration last = events.isEmpty() ? Duration.ZERO : events.getLast().at();
+        return new Scenario(
+                text(root, "name", null),
+                text(root, "about", ""),
+                world(root),
+                MainJob.Transport.parse(text(root, "transport", "tcp")),
+                peers(root),
+                Topology.parse(text(root, "topology", "full")),
+                integer(root, "seed", 1),
+                duration(root, "", "patience", "5s"),
+                yes(root, "whole", true),
+                links(root.path("links")),
+                events,
+                root.has("lasts") ? duration(root, "", "lasts", null) : last.plusSeconds(2),
+                checks(root.path("checks")),
+                yes(root, "lesson", false));
+    }
+
+    /** What stands in a file, before it is known what it describes. */
+    static JsonNode root(String text) {
         if (text.length() > CHARACTERS_MAX) {
             throw new IllegalArgumentException("a scenario has at most " + CHARACTERS_MAX + " characters");
         }
@@ -75,23 +99,7 @@ public final class ScenarioFile {
         if (!root.isObject()) {
             throw new IllegalArgumentException("a scenario is a list of keys with values, such as \"name: my test\"");
         }
-        known(root, KEYS, "");
-        List<Scenario.Event> events = events(root);
-        Duration last = events.isEmpty() ? Duration.ZERO : events.getLast().at();
-        return new Scenario(
-                text(root, "name", null),
-                text(root, "about", ""),
-                world(root),
-                MainJob.Transport.parse(text(root, "transport", "tcp")),
-                peers(root),
-                Topology.parse(text(root, "topology", "full")),
-                integer(root, "seed", 1),
-                duration(root, "", "patience", "5s"),
-                whole(root.path("whole")),
-                links(root.path("links")),
-                events,
-                root.has("lasts") ? duration(root, "", "lasts", null) : last.plusSeconds(2),
-                checks(root.path("checks")));
+        return root;
     }
 
     /** In the words of a file's author; those of the parser where it has better ones. */
@@ -108,7 +116,7 @@ public final class ScenarioFile {
         return e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
     }
 
-    private static void known(JsonNode node, Set<String> keys, String where) {
+    static void known(JsonNode node, Set<String> keys, String where) {
         for (String key : node.propertyNames()) {
             if (!keys.contains(key)) {
                 throw new IllegalArgumentException(
@@ -117,7 +125,7 @@ public final class ScenarioFile {
         }
     }
 
-    private static String text(JsonNode node, String key, @Nullable String otherwise) {
+    static String text(JsonNode node, String key, @Nullable String otherwise) {
         JsonNode value = node.path(key);
         if (value.isMissingNode() && otherwise != null) {
             return otherwise;
@@ -129,7 +137,7 @@ public final class ScenarioFile {
         return value.asString();
     }
 
-    private static long integer(JsonNode node, String key, long otherwise) {
+    static long integer(JsonNode node, String key, long otherwise) {
         JsonNode value = node.path(key);
         if (value.isMissingNode()) {
             return otherwise;
@@ -141,7 +149,7 @@ public final class ScenarioFile {
         return value.asLong();
     }
 
-    private static boolean world(JsonNode root) {
+    static boolean world(JsonNode root) {
         String world = text(root, "world", "any");
         return switch (world) {
             case "simulated" -> true;
@@ -152,11 +160,12 @@ public final class ScenarioFile {
         };
     }
 
-    private static boolean whole(JsonNode node) {
+    static boolean yes(JsonNode root, String key, boolean otherwise) {
+        JsonNode node = root.path(key);
         if (!node.isMissingNode() && !node.isBoolean()) {
-            throw new IllegalArgumentException("the key \"whole\" wants true or false, not " + node);
+            throw new IllegalArgumentException("the key \"" + key + "\" wants true or false, not " + node);
         }
-        return node.asBoolean(true);
+        return node.asBoolean(otherwise);
     }
 
     private static int peers(JsonNode root) {
@@ -234,22 +243,36 @@ public final class ScenarioFile {
         }
     }
 
-    private static List<Scenario.Event> events(JsonNode root) {
-        JsonNode all = root.path("event");
+    /** The objects of a list. */
+    static List<JsonNode> list(JsonNode root, String key, String example) {
+        JsonNode all = root.path(key);
         if (!all.isMissingNode() && !all.isArray()) {
             throw new IllegalArgumentException(
-                    "the key \"event\" wants a list, such as \"- {at: 1s, do: kill 0}\", not " + shown(all));
+                    "the key \"" + key + "\" wants a list, such as \"" + example + "\", not " + shown(all));
         }
-        List<Scenario.Event> events = new ArrayList<>();
+        List<JsonNode> list = new ArrayList<>();
         for (JsonNode node : all) {
             if (!node.isObject()) {
-                throw new IllegalArgumentException("an event is such as {at: 1s, do: kill 0}, not " + shown(node));
+                throw new IllegalArgumentException(
+                        "an " + key + " is such as " + example.substring(2) + ", not " + shown(node));
             }
-            known(node, Set.of("at", "do", "expect"), "event.");
+            list.add(node);
+        }
+        return list;
+    }
+
+    private static List<Scenario.Event> events(JsonNode root) {
+        List<Scenario.Event> events = new ArrayList<>();
+        for (JsonNode node : list(root, "event", "- {at: 1s, do: kill 0}")) {
+            known(node, Set.of("at", "do", "expect", "say", "see", "press", "show"), "event.");
             events.add(new Scenario.Event(
                     duration(node, "event.", "at", null),
                     ControlText.parse(text(node, "do", null)),
-                    values(node.path("expect"), "expect", "ok: false")));
+                    values(node.path("expect"), "expect", "ok: false"),
+                    text(node, "say", ""),
+                    text(node, "see", ""),
+                    text(node, "press", ""),
+                    text(node, "show", "")));
         }
         events.sort(Comparator.comparing(Scenario.Event::at));
         return events;
@@ -262,7 +285,7 @@ public final class ScenarioFile {
     }
 
     /** Names with plain values, as text. */
-    private static Map<String, String> values(JsonNode node, String key, String example) {
+    static Map<String, String> values(JsonNode node, String key, String example) {
         object(node, key, example);
         Map<String, String> values = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> each : node.properties()) {

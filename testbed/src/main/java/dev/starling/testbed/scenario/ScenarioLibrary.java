@@ -21,13 +21,28 @@ public final class ScenarioLibrary {
             "thin-links",
             "targeted",
             "one-bad-link",
-            "reshaped");
+            "reshaped",
+            "lesson-spreading",
+            "lesson-halves",
+            "lesson-loss",
+            "lesson-seeds",
+            "lesson-snapshot");
+
+    /** Those of overlays, which {@link OverlayScenario} reads. */
+    public static final List<String> OVERLAYS = List.of(
+            "kademlia-churn",
+            "kademlia-partition",
+            "kademlia-eclipse",
+            "gossipsub-churn",
+            "gossipsub-partition",
+            "gossipsub-eclipse",
+            "lesson-server");
 
     private ScenarioLibrary() {}
 
     /** The text of one of them. */
     public static Optional<String> text(String name) {
-        if (!NAMES.contains(name)) {
+        if (!NAMES.contains(name) && !OVERLAYS.contains(name)) {
             return Optional.empty();
         }
         try (InputStream in = ScenarioLibrary.class.getResourceAsStream(name + ".yaml")) {

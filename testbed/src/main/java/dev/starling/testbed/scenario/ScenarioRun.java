@@ -4,9 +4,6 @@ import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
-import dev.starling.testbed.check.Checker;
-import dev.starling.testbed.check.Checks;
-import dev.starling.testbed.check.Ending;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.ControlAnswer;
@@ -15,7 +12,6 @@ import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.observe.ObservationLog;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -91,9 +87,7 @@ public final class ScenarioRun {
             BiConsumer<Duration, Control> recorder,
             Consumer<Step> told) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
-        Map<String, Checker> checkers = new LinkedHashMap<>();
-        scenario.checks().forEach((name, value) -> checkers.put(name, Checks.of(name, value)));
-        log.follow(observation -> checkers.values().forEach(checker -> checker.saw(observation)));
+        ScenarioWatch watch = new ScenarioWatch(scenario, log);
         MainJob.Settings settings = scenario.settings(world instanceof SimulatedWorld);
         try (MainJob job = MainJob.of(world, settings, progress, log)) {
             boolean started = job.start();
@@ -109,7 +103,7 @@ public final class ScenarioRun {
                 told.accept(step);
             }
             until(world, testbed, begin.plus(scenario.lasts()));
-            return result(scenario, world, job, started, steps, checkers, log);
+            return result(scenario, world, job, started, steps, watch);
         }
     }
 
@@ -121,18 +115,8 @@ public final class ScenarioRun {
     }
 
     private static Result result(
-            Scenario scenario,
-            World world,
-            MainJob job,
-            boolean started,
-            List<Step> steps,
-            Map<String, Checker> checkers,
-            ObservationLog log) {
-        Ending ending = new Ending(world.elapsed().toNanos(), job.numbers(), job.links(), job.summary());
-        Map<String, Verdict> verdicts = new LinkedHashMap<>();
-        synchronized (log) {
-            checkers.forEach((name, checker) -> verdicts.put(name, checker.verdict(ending)));
-        }
+            Scenario scenario, World world, MainJob job, boolean started, List<Step> steps, ScenarioWatch watch) {
+        Map<String, Verdict> verdicts = watch.verdicts(world.elapsed(), job);
         String hash = world instanceof SimulatedWorld simulated ? simulated.traceHash() : "";
         return new Result(scenario, started, steps, verdicts, job.summary(), world.elapsed(), hash);
     }

@@ -2,10 +2,13 @@ package dev.starling.testbed.web;
 
 import dev.starling.net.web.EventStream;
 import dev.starling.testbed.live.Overview;
+import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the readers of events are told: first everything, then ten times a second, or more seldom where that is a lot,
@@ -22,7 +25,9 @@ final class Feed implements AutoCloseable {
     private final Thread thread;
     private final List<EventStream> readers = new ArrayList<>();
     private Shown shown;
-    private Ledger ledger = new Ledger();
+    private @Nullable OverlayStage stage;
+    private Ledger ledger;
+    private News news;
     private MessageSamples samples = new MessageSamples();
     private Overview told;
     private long next;
@@ -33,19 +38,44 @@ final class Feed implements AutoCloseable {
     Feed(Shown shown) {
         this.shown = shown;
         told = shown.testbed().overview();
+        news = new News(shown.testbed().log());
+        ledger = new Ledger(told);
         thread = Thread.ofVirtual().name("page feed").start(this::run);
+    }
+
+    /** From now on an overlay is shown; its first event tells every page to make room for another. */
+    synchronized void show(OverlayStage other) {
+        takeBack();
+        stage = other;
+        readers.forEach(other::join);
+        readers.clear();
+    }
+
+    /** The overlay that is shown in place of a testbed. */
+    synchronized Optional<OverlayStage> stage() {
+        return Optional.ofNullable(stage);
+    }
+
+    private void takeBack() {
+        if (stage != null) {
+            readers.addAll(stage.leave());
+            stage = null;
+        }
     }
 
     /** From now on another testbed is shown; every reader begins anew. */
     synchronized void show(Shown other) {
+        takeBack();
         shown = other;
-        ledger = new Ledger();
         samples = new MessageSamples();
         told = other.testbed().overview();
+        news = new News(other.testbed().log());
+        ledger = new Ledger(told);
         next = 0;
         missed = 0;
         generation++;
         begin(readers);
+        notifyAll();
     }
 
     synchronized Shown shown() {
@@ -64,16 +94,25 @@ final class Feed implements AutoCloseable {
     /** Everything there is to tell, for one who asks once. */
     synchronized byte[] everything() {
         gather();
-        return FeedJson.everything(generation, shown, shown.testbed().overview(), ledger, next, missed);
+        return FeedJson.everything(read(), shown, shown.testbed().overview(), ledger);
     }
 
     synchronized int readers() {
         return readers.size();
     }
 
+    private FeedJson.Read read() {
+        ObservationLog log = shown.testbed().log();
+        long sinceNs = log.since(log.oldest(), 1).observations().stream()
+                .mapToLong(Observation::timeNs)
+                .findFirst()
+                .orElse(0);
+        return new FeedJson.Read(generation, next, missed + news.missed(), sinceNs);
+    }
+
     private void begin(List<EventStream> some) {
         if (!some.isEmpty()) {
-            byte[] all = FeedJson.everything(generation, shown, told, ledger, next, missed);
+            byte[] all = FeedJson.everything(read(), shown, told, ledger);
             some.forEach(reader -> reader.send(all));
         }
     }
@@ -108,7 +147,7 @@ final class Feed implements AutoCloseable {
         }
         gather();
         Overview now = shown.testbed().overview();
-        byte[] batch = FeedJson.changes(generation, told, now, ledger, samples, next, missed);
+        byte[] batch = FeedJson.changes(read(), told, now, ledger, samples);
         told = now;
         samples.clear();
         readers.removeIf(reader -> !reader.send(batch));
@@ -122,12 +161,20 @@ final class Feed implements AutoCloseable {
         while (next < end) {
             ObservationLog.Batch batch = log.since(next, (int) Math.min(CHUNK, end - next));
             missed += batch.missed();
-            batch.observations().forEach(observation -> {
-                ledger.take(observation);
-                samples.take(observation);
-            });
+            long number = batch.first();
+            for (Observation observation : batch.observations()) {
+                if (!news.tells(number++, observation)) {
+                    take(observation);
+                }
+            }
             next = batch.next();
         }
+        news.take().forEach(this::take);
+    }
+
+    private void take(Observation observation) {
+        ledger.take(observation);
+        samples.take(observation);
     }
 
     @Override

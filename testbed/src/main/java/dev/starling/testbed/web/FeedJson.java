@@ -6,9 +6,11 @@ import static dev.starling.testbed.web.JsonBytes.row;
 
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.Conditions;
 import dev.starling.testbed.live.ControlText;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +21,21 @@ import tools.jackson.core.JsonGenerator;
 final class FeedJson {
     private FeedJson() {}
 
+    /**
+     * How far the log has been read.
+     *
+     * @param generation counts the runs that were shown
+     * @param next the number of the observation that comes next
+     * @param missed how many went by too quickly
+     * @param sinceNs the time of the oldest one that the log still has
+     */
+    record Read(int generation, long next, long missed, long sinceNs) {}
+
     /** The whole picture. */
-    static byte[] everything(int generation, Shown shown, Overview now, Ledger ledger, long next, long missed) {
+    static byte[] everything(Read read, Shown shown, Overview now, Ledger ledger) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "all");
-            head(json, generation, now, next, missed);
+            head(json, read, now);
             RunInfo info = shown.info();
             object(json, "run", () -> {
                 json.writeStringProperty("world", info.world());
@@ -33,28 +45,25 @@ final class FeedJson {
                 json.writeStringProperty("transport", info.transport());
                 json.writeStringProperty("command", info.command());
                 json.writeBooleanProperty("replayable", shown.runs().file().isPresent());
+                json.writeStringProperty(
+                        "scenario", shown.runs().scenario().map(Scenario::name).orElse(""));
+                json.writeStringProperty("whyNoSnapshot", shown.testbed().whyNoSnapshot());
             });
             array(json, "forms", () -> ControlText.FORMS.forEach(json::writeString));
             array(json, "peers", () -> now.peers().forEach(peer -> peer(json, peer)));
             array(json, "links", () -> now.links().forEach(link -> link(json, link)));
             state(json, now);
             totals(json, ledger);
-            array(json, "items", () -> ledger.items().forEach(item -> item(json, item, now)));
+            array(json, "items", () -> ledger.items.latest().forEach(item -> item(json, item)));
+            array(json, "asked", () -> ledger.asked.forEach(control -> asked(json, control)));
         });
     }
 
     /** What is different from the picture before. */
-    static byte[] changes(
-            int generation,
-            Overview before,
-            Overview now,
-            Ledger ledger,
-            MessageSamples samples,
-            long next,
-            long missed) {
+    static byte[] changes(Read read, Overview before, Overview now, Ledger ledger, MessageSamples samples) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
-            head(json, generation, now, next, missed);
+            head(json, read, now);
             if (before.timeNs() != now.timeNs() || !before.equals(now)) {
                 peers(json, before, now);
                 links(json, before, now);
@@ -64,9 +73,9 @@ final class FeedJson {
             array(
                     json,
                     "items",
-                    () -> ledger.items().forEach(item -> {
+                    () -> ledger.items.latest().forEach(item -> {
                         if (item.changed) {
-                            item(json, item, now);
+                            item(json, item);
                             item.changed = false;
                         }
                     }));
@@ -82,24 +91,38 @@ final class FeedJson {
                                     flight.sentNs(),
                                     flight.endNs(),
                                     flight.lost() ? 1 : 0)));
-            array(json, "obeyed", () -> samples.obeyed().forEach(done -> obeyed(json, done)));
+            array(json, "obeyed", () -> samples.obeyed().forEach(done -> asked(json, done)));
+            array(json, "begun", () -> samples.begun().forEach(begun -> asked(json, begun)));
         });
     }
 
-    private static void obeyed(JsonGenerator json, Observation.Obeyed done) {
-        row(json, done.timeNs(), done.command(), done.ok(), done.answer());
+    /** A control that begins has two elements, one that is done has four. */
+    private static void asked(JsonGenerator json, Observation control) {
+        if (control instanceof Observation.Obeyed done) {
+            row(json, done.timeNs(), done.command(), done.ok(), done.answer());
+        } else if (control instanceof Observation.Asked begun) {
+            row(json, begun.timeNs(), begun.command());
+        }
     }
 
-    private static void head(JsonGenerator json, int generation, Overview now, long next, long missed) {
-        json.writeNumberProperty("generation", generation);
+    private static void head(JsonGenerator json, Read read, Overview now) {
+        json.writeNumberProperty("generation", read.generation);
         json.writeNumberProperty("timeNs", now.timeNs());
-        json.writeNumberProperty("next", next);
-        json.writeNumberProperty("missed", missed);
+        json.writeNumberProperty("next", read.next);
+        json.writeNumberProperty("missed", read.missed);
+        json.writeNumberProperty("sinceNs", read.sinceNs);
         object(json, "clock", () -> {
             json.writeBooleanProperty("simulated", now.clock().simulated());
             json.writeBooleanProperty("paused", now.clock().paused());
             json.writeName("speed");
             JsonBytes.value(json, now.clock().speed());
+        });
+        Conditions conditions = now.conditions();
+        object(json, "conditions", () -> {
+            json.writeStringProperty("topology", conditions.topology());
+            json.writeNumberProperty("loss", conditions.loss());
+            json.writeNumberProperty("latencyMinMs", conditions.latencyMin().toNanos() / 1e6);
+            json.writeNumberProperty("latencyMaxMs", conditions.latencyMax().toNanos() / 1e6);
         });
     }
 
@@ -189,15 +212,24 @@ final class FeedJson {
         array(
                 json,
                 "seeds",
-                () -> ledger.seeds.values().forEach(seed -> row(json, seed.peer(), seed.id(), seed.address())));
+                () -> ledger.seeds
+                        .values()
+                        .forEach(seed ->
+                                row(json, seed.peer(), seed.id(), seed.address(), ledger.seedLinks(seed.peer()))));
+        array(json, "dead", () -> ledger.dead.forEach((peer, timeNs) -> row(json, peer, timeNs)));
+        array(
+                json,
+                "missing",
+                () -> ledger.items.missing().forEach((peer, count) -> {
+                    json.writeNumber(peer);
+                    json.writeNumber(count);
+                }));
         if (ledger.seedLinks.size() <= 1000) {
             array(json, "seedLinks", () -> ledger.seedLinks.forEach(link -> link(json, link)));
         }
     }
 
-    private static void item(JsonGenerator json, Ledger.Item item, Overview now) {
-        List<Double> quantiles =
-                List.of(item.delays.quantileMs(0.5), item.delays.quantileMs(0.95), item.delays.quantileMs(1));
+    private static void item(JsonGenerator json, Items.Item item) {
         row(
                 json,
                 item.id,
@@ -205,9 +237,10 @@ final class FeedJson {
                 item.text,
                 item.publishedNs,
                 item.delays.size(),
-                Math.max(now.peers().size() - 1, item.delays.size()),
-                quantiles.get(0),
-                quantiles.get(1),
-                quantiles.get(2));
+                item.of,
+                item.delays.quantileMs(0.5),
+                item.delays.quantileMs(0.95),
+                item.delays.quantileMs(1),
+                item.later);
     }
 }

@@ -10,7 +10,8 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * A part of the log, for the space–time diagram: a short row for each observation, its first element the type: 0 sent, 1
- * received, 2 lost, 3 published, 4 delivered, 5 a peer up, 6 down, 7 a control. Kinds and reasons are numbers into a list.
+ * received, 2 lost, 3 published, 4 delivered, 5 a peer up, 6 down, 7 a control that is done, 8 one that begins, 9 a link up, 10 down.
+ * Kinds, reasons and items are numbers into a list. Each observation has its row, so that a row's number can be told from its place.
  */
 final class HistoryJson {
     private final Map<String, Integer> words = new LinkedHashMap<>();
@@ -43,12 +44,12 @@ final class HistoryJson {
             case Observation.Lost lost -> row(json, 2, lost.timeNs(), lost.message(), word(lost.reason()));
             case Observation.Published item -> row(json, 3, item.timeNs(), item.peer(), word(item.item()), item.text());
             case Observation.Delivered item -> row(json, 4, item.timeNs(), item.peer(), word(item.item()));
-            case Observation.PeerUp up -> row(json, 5, up.timeNs(), up.peer());
+            case Observation.PeerUp up -> row(json, 5, up.timeNs(), up.peer(), up.id(), up.address());
             case Observation.PeerDown down -> row(json, 6, down.timeNs(), down.peer());
             case Observation.Obeyed done -> row(json, 7, done.timeNs(), done.command(), done.ok());
-            case Observation.Asked asked -> {}
-            case Observation.LinkUp up -> {}
-            case Observation.LinkDown down -> {}
+            case Observation.Asked begun -> row(json, 8, begun.timeNs(), begun.command());
+            case Observation.LinkUp up -> row(json, 9, up.timeNs(), up.one(), up.other());
+            case Observation.LinkDown down -> row(json, 10, down.timeNs(), down.one(), down.other());
         }
     }
 }

@@ -46,7 +46,7 @@ public final class JobSnapshots implements SnapshotSource {
             found += balance;
             states.add(new PeerState(
                     peer,
-                    report.startedNs() + afterNs,
+                    result.recordedNs().getOrDefault(process.name(), report.startedNs() + afterNs),
                     balance + " tokens",
                     balance,
                     medianNs > 0 && afterNs > LATE * medianNs));

@@ -1,36 +1,20 @@
 package dev.starling.testbed.web;
 
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** What the observations add up to: messages by kind, losses by reason, how far each item got. Not safe for threads. */
+/** What the observations add up to: messages by kind, losses by reason, what was asked for. Not safe for threads. */
 final class Ledger {
-    private static final int ITEMS_MAX = 64;
     private static final int KINDS_MAX = 64;
-
-    /** One published item. */
-    static final class Item {
-        final String id;
-        final int from;
-        final String text;
-        final long publishedNs;
-        final Delays delays = new Delays();
-        boolean changed = true;
-
-        Item(Observation.Published published) {
-            id = published.item();
-            from = published.peer();
-            text = published.text();
-            publishedNs = published.timeNs();
-        }
-    }
+    private static final int ASKED_MAX = 60;
 
     /** Counts of one kind of message. */
     static final class Traffic {
@@ -44,19 +28,22 @@ final class Ledger {
     final SortedMap<String, Long> lostByReason = new TreeMap<>();
     final SortedMap<Integer, Observation.PeerUp> seeds = new TreeMap<>();
     final SortedSet<Topology.Edge> seedLinks = new TreeSet<>();
-    private final LinkedHashMap<String, Item> items = new LinkedHashMap<>() {
+    final Items items = new Items();
+    /** Those who are gone, with the time of their end. */
+    final Map<Integer, Long> dead = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Item> eldest) {
-            return size() > ITEMS_MAX;
+        protected boolean removeEldestEntry(Map.Entry<Integer, Long> eldest) {
+            return size() > ASKED_MAX;
         }
     };
+    /** What was asked for last, and what came of it. */
+    final ArrayDeque<Observation> asked = new ArrayDeque<>();
 
-    Ledger() {}
-
-    Iterable<Item> items() {
-        return items.values();
+    /** @param now the peers that are there, whose coming may be forgotten already */
+    Ledger(Overview now) {
+        now.peers().forEach(peer -> items.joined(peer.number()));
     }
 
     void take(Observation observation) {
@@ -71,16 +58,20 @@ final class Ledger {
                 traffic(lost.kind()).lost++;
                 lostByReason.merge(lostByReason.size() < KINDS_MAX ? lost.reason() : "other", 1L, Long::sum);
             }
-            case Observation.Published published -> items.put(published.item(), new Item(published));
-            case Observation.Delivered delivered -> delivered(delivered);
+            case Observation.Published published -> items.published(published);
+            case Observation.Delivered delivered -> items.delivered(delivered);
             case Observation.PeerUp up -> {
                 if (up.peer() < 0) {
                     seeds.put(up.peer(), up);
+                } else {
+                    items.joined(up.peer());
                 }
             }
             case Observation.PeerDown down -> {
                 seeds.remove(down.peer());
                 seedLinks.removeIf(edge -> edge.low() == down.peer() || edge.high() == down.peer());
+                items.left(down.peer());
+                dead.put(down.peer(), down.timeNs());
             }
             case Observation.LinkUp up -> {
                 if (up.one() < 0) {
@@ -88,17 +79,22 @@ final class Ledger {
                 }
             }
             case Observation.LinkDown down -> seedLinks.remove(new Topology.Edge(down.one(), down.other()));
-            case Observation.Obeyed obeyed -> {}
-            case Observation.Asked asked -> {}
+            case Observation.Obeyed obeyed -> remember(obeyed);
+            case Observation.Asked begun -> remember(begun);
         }
     }
 
-    private void delivered(Observation.Delivered delivered) {
-        @Nullable Item item = items.get(delivered.item());
-        if (item != null && delivered.peer() != item.from) {
-            item.delays.add(delivered.timeNs() - item.publishedNs);
-            item.changed = true;
+    private void remember(Observation control) {
+        asked.addLast(control);
+        if (asked.size() > 2 * ASKED_MAX) {
+            asked.removeFirst();
         }
+    }
+
+    long seedLinks(int seed) {
+        return seedLinks.stream()
+                .filter(edge -> edge.low() == seed || edge.high() == seed)
+                .count();
     }
 
     private Traffic traffic(String kind) {

@@ -31,6 +31,7 @@ final class MessageSamples {
     private final Map<String, Integer> taken = new TreeMap<>();
     private final List<Flight> flights = new ArrayList<>();
     private final List<Observation.Obeyed> obeyed = new ArrayList<>();
+    private final List<Observation.Asked> begun = new ArrayList<>();
 
     MessageSamples() {}
 
@@ -40,6 +41,10 @@ final class MessageSamples {
 
     List<Observation.Obeyed> obeyed() {
         return obeyed;
+    }
+
+    List<Observation.Asked> begun() {
+        return begun;
     }
 
     void take(Observation observation) {
@@ -58,7 +63,11 @@ final class MessageSamples {
                     obeyed.add(done);
                 }
             }
-            case Observation.Asked asked -> {}
+            case Observation.Asked asked -> {
+                if (begun.size() < OBEYED_MAX) {
+                    begun.add(asked);
+                }
+            }
             case Observation.PeerUp up -> {}
             case Observation.PeerDown down -> {}
             case Observation.LinkUp up -> {}
@@ -80,5 +89,6 @@ final class MessageSamples {
         taken.clear();
         flights.clear();
         obeyed.clear();
+        begun.clear();
     }
 }

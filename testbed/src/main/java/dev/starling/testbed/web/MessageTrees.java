@@ -105,13 +105,21 @@ final class MessageTrees implements TraceSource {
         Map<String, Tree> trees = new LinkedHashMap<>();
         Map<Long, Observation.Sent> sent = new HashMap<>();
         Map<Integer, Deque<Observation.Received>> latest = new HashMap<>();
+        List<Observation> all = new ArrayList<>();
         long next = log.oldest();
         long end = log.count();
         while (next < end) {
             ObservationLog.Batch batch = log.since(next, CHUNK);
-            batch.observations().forEach(observation -> read(observation, trees, sent, latest));
+            all.addAll(batch.observations());
             next = batch.next();
         }
+        // On sockets an item can be given to somebody before its publisher has written down that there is one.
+        all.forEach(observation -> {
+            if (observation instanceof Observation.Published published) {
+                trees.put(published.item(), new Tree(published));
+            }
+        });
+        all.forEach(observation -> read(observation, trees, sent, latest));
         return trees;
     }
 
@@ -120,9 +128,7 @@ final class MessageTrees implements TraceSource {
             Map<String, Tree> trees,
             Map<Long, Observation.Sent> sent,
             Map<Integer, Deque<Observation.Received>> latest) {
-        if (observation instanceof Observation.Published published) {
-            trees.put(published.item(), new Tree(published));
-        } else if (observation instanceof Observation.Sent each && CARRIERS.contains(each.kind())) {
+        if (observation instanceof Observation.Sent each && CARRIERS.contains(each.kind())) {
             sent.put(each.message(), each);
         } else if (observation instanceof Observation.Received each && CARRIERS.contains(each.kind())) {
             Deque<Observation.Received> last = latest.computeIfAbsent(each.to(), to -> new ArrayDeque<>(REMEMBERED));
@@ -145,8 +151,8 @@ final class MessageTrees implements TraceSource {
             long timeNs,
             Map<Long, Observation.Sent> sent,
             Map<Integer, Deque<Observation.Received>> latest) {
-        Observation.Received received = before(latest.get(peer), timeNs, tree.published.timeNs());
-        if (received == null || tree.hops.containsKey(peer)) {
+        Observation.Received received = tree.hops.containsKey(peer) ? null : carrier(tree, peer, timeNs, latest);
+        if (received == null) {
             return;
         }
         Observation.Sent message = sent.get(received.message());
@@ -155,21 +161,41 @@ final class MessageTrees implements TraceSource {
                 peer, new Hop(received.from(), received.to(), received.kind(), sentNs, received.timeNs(), timeNs));
         tree.lastNs = Math.max(tree.lastNs, timeNs);
         if (received.from() < 0) {
-            Observation.Received relayed = before(latest.get(received.from()), sentNs, tree.published.timeNs());
+            Observation.Received relayed = carrier(tree, received.from(), sentNs, latest);
             hop(tree, received.from(), relayed == null ? sentNs : relayed.timeNs(), sent, latest);
         }
     }
 
-    /** The last message that came at a time or before it, but not before the item was published. */
-    private static Observation.@Nullable Received before(
-            @Nullable Deque<Observation.Received> messages, long timeNs, long publishedNs) {
-        if (messages != null) {
-            for (Observation.Received each : messages) {
-                if (each.timeNs() <= timeNs && each.timeNs() >= publishedNs) {
+    /**
+     * The last message that came at a time or before it, but not before the item was published: from somebody who has the item, where
+     * there is one. On sockets copies come from all sides until the application is told, even from those who have it from this peer.
+     */
+    private static Observation.@Nullable Received carrier(
+            Tree tree, int peer, long timeNs, Map<Integer, Deque<Observation.Received>> latest) {
+        Observation.Received other = null;
+        for (Observation.Received each : latest.getOrDefault(peer, new ArrayDeque<>())) {
+            if (each.timeNs() <= timeNs
+                    && each.timeNs() >= tree.published.timeNs()
+                    && !hasItFrom(tree, each.from(), peer)) {
+                if (each.from() == tree.published.peer() || tree.hops.containsKey(each.from())) {
                     return each;
                 }
+                other = other == null ? each : other;
             }
         }
-        return null;
+        return other;
+    }
+
+    /** Whether the item came to a peer by way of another. */
+    private static boolean hasItFrom(Tree tree, int peer, int other) {
+        int at = peer;
+        while (at != other) {
+            Hop hop = tree.hops.get(at);
+            if (hop == null) {
+                return false;
+            }
+            at = hop.from;
+        }
+        return true;
     }
 }

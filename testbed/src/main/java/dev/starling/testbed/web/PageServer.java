@@ -46,9 +46,18 @@ public final class PageServer implements AutoCloseable {
 
     /** The same at the usual port, or where that is taken at the next that is not. */
     public static PageServer open(Shown shown) throws IOException {
+        return atUsualPort(port -> open("localhost", port, shown));
+    }
+
+    /** Opens something at a port. */
+    interface Opening<T> {
+        T at(int port) throws IOException;
+    }
+
+    static <T> T atUsualPort(Opening<T> opening) throws IOException {
         for (int port = PORT; ; port++) {
             try {
-                return open("localhost", port, shown);
+                return opening.at(port);
             } catch (LocalServer.PortTaken taken) {
                 if (port + 1 == PORT + PORT_TRIES) {
                     throw taken;
@@ -60,6 +69,11 @@ public final class PageServer implements AutoCloseable {
     /** From now on another testbed is shown. */
     public void show(Shown shown) {
         feed.show(shown);
+    }
+
+    /** From now on an overlay is shown, until another testbed or overlay is. */
+    public void show(OverlayStage stage) {
+        feed.show(stage);
     }
 
     /** The address to open, with the token in its fragment, which browsers send to nobody. */

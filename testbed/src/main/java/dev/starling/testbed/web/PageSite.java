@@ -5,7 +5,13 @@ import dev.starling.net.web.WebAnswer;
 import dev.starling.net.web.WebRequest;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.ControlAnswer;
+import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.overlay.OneMessage;
+import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayPicture;
+import dev.starling.testbed.overlay.OverlaySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +29,7 @@ final class PageSite implements Site {
     private static final Pattern TRACE = Pattern.compile("/api/trace/([A-Za-z0-9_-]{1,64})");
     private static final int HISTORY_MAX = 20_000;
     private static final int TRACES_MAX = 200;
+    private static final int SPREAD_PEERS = 40;
     private static final long CONTROL_SECONDS_MAX = 300;
     private static final long ASK_SECONDS_MAX = 10;
 
@@ -35,10 +42,26 @@ final class PageSite implements Site {
 
     @Override
     public WebAnswer answer(WebRequest request) {
+        Optional<OverlayStage> stage = feed.stage();
         if (!request.path().startsWith("/api/")) {
-            return request.method().equals("GET") ? file(request.path()) : notThere();
+            String path = stage.isPresent() && request.path().equals("/") ? "/overlay.html" : request.path();
+            return request.method().equals("GET") ? file(path) : notThere();
         }
         try {
+            if (stage.isPresent()) {
+                switch (request.method() + request.path()) {
+                    case "GET/api/events" -> {
+                        return new WebAnswer.Events(stage.get()::join);
+                    }
+                    case "GET/api/checks" -> {
+                        return WebAnswer.json(stage.get().checks());
+                    }
+                    case "POST/api/control" -> {
+                        return stage.get().control(request);
+                    }
+                    default -> {}
+                }
+            }
             return request.method().equals("POST") ? change(request) : read(request);
         } catch (IllegalArgumentException e) {
             return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
@@ -61,10 +84,14 @@ final class PageSite implements Site {
             case "/api/history" ->
                 WebAnswer.json(HistoryJson.of(shown.testbed().log(), request.number("from", 0, Long.MAX_VALUE, 0), (int)
                         request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
+            case "/api/scenarios" -> WebAnswer.json(ScenariosJson.all());
+            case "/api/checks" ->
+                WebAnswer.json(ScenariosJson.checks(shown.runs().checks()));
             case "/api/snapshots" ->
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
                 WebAnswer.json(SourcesJson.traces(traces(shown, request.query().getOrDefault("search", ""))));
+            case "/api/spread" -> WebAnswer.json(OverlayJson.event("", "", spread(request)));
             case "/api/share" ->
                 shown.runs()
                         .file()
@@ -91,11 +118,19 @@ final class PageSite implements Site {
         return notThere();
     }
 
-    private static List<TraceSource.Trace> traces(Shown shown, String search) {
-        List<TraceSource.Trace> all = new ArrayList<>(shown.traces().traces(search, TRACES_MAX));
-        all.addAll(new MessageTrees(shown.testbed().log()).traces(search, TRACES_MAX));
+    /** The latest messages, and as much else as there is room for: pings are many and would crowd them out. */
+    static List<TraceSource.Trace> traces(Shown shown, String search) {
+        List<TraceSource.Trace> all =
+                new ArrayList<>(new MessageTrees(shown.testbed().log()).traces(search, TRACES_MAX / 2));
+        all.addAll(shown.traces().traces(search, TRACES_MAX - all.size()));
         all.sort((one, other) -> Long.compare(other.startNs(), one.startNs()));
-        return all.size() <= TRACES_MAX ? all : all.subList(0, TRACES_MAX);
+        return all;
+    }
+
+    private static OverlayPicture spread(WebRequest request) {
+        OverlayKind kind = OverlayKind.parse(request.query().getOrDefault("overlay", "plumtree"));
+        int peers = (int) request.number("peers", OverlaySettings.PEERS_MIN, OneMessage.PEERS_MAX, SPREAD_PEERS);
+        return OneMessage.through(kind, peers, request.number("seed", 0, Long.MAX_VALUE, 1));
     }
 
     private static WebAnswer share(String file) {
@@ -128,14 +163,17 @@ final class PageSite implements Site {
         return switch (request.path()) {
             case "/api/control" -> {
                 String command = JsonBytes.field(request.body(), "command");
-                yield within(shown.testbed().submit(command), CONTROL_SECONDS_MAX)
+                yield within(shown.testbed().now(command), CONTROL_SECONDS_MAX)
                         .map(PageSite::answered)
                         .orElseGet(() -> WebAnswer.refusal(
                                 504,
                                 "not done within " + CONTROL_SECONDS_MAX
                                         + " s; a paused testbed does it when time goes on"));
             }
+            case "/api/pace" -> pace(shown, JsonBytes.field(request.body(), "speed"));
+            case "/api/give-up" -> answered(shown.testbed().giveUp(JsonBytes.field(request.body(), "command")));
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
+            case "/api/play" -> begun(shown.runs().play(JsonBytes.field(request.body(), "scenario")));
             case "/api/again" -> {
                 String seed = JsonBytes.field(request.body(), "seed");
                 yield seed.matches("-?[0-9]{1,18}")
@@ -144,6 +182,15 @@ final class PageSite implements Site {
             }
             default -> notThere();
         };
+    }
+
+    /** How fast time passes for those who watch: what a person asks for is a control. */
+    private static WebAnswer pace(Shown shown, String speed) {
+        return ControlText.parse("speed " + speed) instanceof Control.Speed(double factor)
+                ? within(shown.testbed().pace(factor), ASK_SECONDS_MAX)
+                        .map(PageSite::answered)
+                        .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"))
+                : WebAnswer.refusal(400, "no speed: " + speed);
     }
 
     private static WebAnswer begun(Optional<String> whyNot) {

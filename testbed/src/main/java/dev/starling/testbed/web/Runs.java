@@ -1,5 +1,8 @@
 package dev.starling.testbed.web;
 
+import dev.starling.testbed.check.Verdict;
+import dev.starling.testbed.scenario.Scenario;
+import java.util.Map;
 import java.util.Optional;
 
 /** Running a testbed again: from its file, or from another seed. Asked from any thread. */
@@ -31,6 +34,25 @@ public interface Runs {
      * @return why not, if it does not
      */
     Optional<String> replay(String file);
+
+    /**
+     * Ends the run that is up and plays a scenario that comes along.
+     *
+     * @return why not, if it does not
+     */
+    default Optional<String> play(String scenario) {
+        return Optional.of("this testbed cannot be started again from here");
+    }
+
+    /** The scenario that is being played. */
+    default Optional<Scenario> scenario() {
+        return Optional.empty();
+    }
+
+    /** What has to hold in it, and whether it does by now. */
+    default Map<String, Verdict> checks() {
+        return Map.of();
+    }
 
     /** The same with another seed, and without what has been asked for since. */
     Optional<String> again(long seed);

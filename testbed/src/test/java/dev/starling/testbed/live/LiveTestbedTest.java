@@ -42,7 +42,7 @@ class LiveTestbedTest {
         with(transport, (world, testbed) -> {
             assertThat(obey(testbed, "ping 0 1").fields()).containsEntry("answered", true);
             assertThat(obey(testbed, "partition 0 | 1-5").ok()).isTrue();
-            assertThat(testbed.overview().cut()).containsExactly("partition 0 | 1,2,3,4,5");
+            assertThat(testbed.overview().cut()).containsExactly("partition 0 | 1-5");
             assertThat(obey(testbed, "ping 0 1").fields()).containsEntry("answered", false);
             assertThat(obey(testbed, "ping 1 2").fields()).containsEntry("answered", true);
             assertThat(obey(testbed, "publish 1 without you").fields()).containsEntry("received", 4);
@@ -50,6 +50,76 @@ class LiveTestbedTest {
             testbed.idle(Duration.ofSeconds(5));
             assertThat(obey(testbed, "ping 0 1").fields()).containsEntry("answered", true);
             assertThat(testbed.overview().cut()).isEmpty();
+        });
+    }
+
+    @Test
+    void the_log_tells_what_people_ask_for_and_not_how_a_page_slows_time() {
+        with(MainJob.Transport.UDP, (world, testbed) -> {
+            CompletableFuture<ControlAnswer> paced = testbed.pace(0.1);
+            testbed.run(paced::isDone);
+            assertThat(testbed.overview().clock().speed()).isEqualTo(0.1);
+            CompletableFuture<ControlAnswer> asked = testbed.now("speed 2");
+            testbed.run(asked::isDone);
+            assertThat(testbed.log().since(0, 100_000).observations().stream()
+                            .filter(Observation.Obeyed.class::isInstance)
+                            .map(each -> ((Observation.Obeyed) each).command()))
+                    .containsExactly("speed 2");
+        });
+    }
+
+    @Test
+    void what_is_asked_for_now_does_not_wait_for_a_message_that_cannot_arrive() {
+        with(MainJob.Transport.UDP, (world, testbed) -> {
+            obey(testbed, "partition 0-2 | 3-5");
+            CompletableFuture<ControlAnswer> published = testbed.now("publish 0 for everybody");
+            CompletableFuture<ControlAnswer> healed = testbed.now("heal");
+            testbed.run(() -> published.isDone() && healed.isDone());
+            // Its own half are two others.
+            assertThat((int) published.join().fields().get("received")).isGreaterThan(2);
+            testbed.idle(Duration.ofSeconds(5));
+            assertThat(testbed.overview().summary().delivered()).isEqualTo(5);
+        });
+    }
+
+    @Test
+    void who_gives_up_a_command_waits_no_longer_and_the_next_one_begins() {
+        with(MainJob.Transport.UDP, (world, testbed) -> {
+            obey(testbed, "partition 0-2 | 3-5");
+            CompletableFuture<ControlAnswer> published = testbed.submit("publish 0 for everybody");
+            CompletableFuture<ControlAnswer> ping = testbed.submit("ping 0 1");
+            Duration before = world.elapsed();
+            testbed.run(() -> {
+                if (testbed.overview().summary().published() == 1 && !published.isDone()) {
+                    assertThat(ping).isNotDone();
+                    assertThat(testbed.giveUp("publish 0 for everybody").ok()).isTrue();
+                }
+                return ping.isDone();
+            });
+            assertThat(published.join().text()).isEqualTo("given up; what it has begun goes on");
+            assertThat(ping.join().fields()).containsEntry("answered", true);
+            assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(1));
+            assertThat(testbed.giveUp("publish 0 for everybody").text())
+                    .isEqualTo("nobody waits for this: publish 0 for everybody");
+            obey(testbed, "heal");
+            testbed.idle(Duration.ofSeconds(5));
+            assertThat(testbed.overview().summary().delivered())
+                    .as("it still arrives")
+                    .isEqualTo(5);
+        });
+    }
+
+    @Test
+    void a_topology_is_not_made_of_cuts() {
+        with(MainJob.Transport.UDP, (world, testbed) -> {
+            obey(testbed, "topology ring");
+            testbed.idle(Duration.ofSeconds(2));
+            assertThat(testbed.overview().cut()).isEmpty();
+            assertThat(testbed.overview().links()).hasSize(6);
+            assertThat(testbed.overview().conditions().topology()).isEqualTo("ring");
+            obey(testbed, "heal");
+            testbed.idle(Duration.ofSeconds(3));
+            assertThat(testbed.overview().links()).hasSize(6);
         });
     }
 

@@ -36,6 +36,21 @@ class NatMatrixTest {
     }
 
     @Test
+    void packets_pass_a_hard_nat_whichever_side_asks() {
+        NatMatrix matrix =
+                NatMatrix.run(Transport.SRP, List.of(NatKind.PRC, NatKind.SYM), ONE_WAY, 1, 12, Progress.NONE);
+        assertThat(matrix.cell(NatKind.PRC, NatKind.SYM).direct()).isGreaterThan(0.9);
+        assertThat(matrix.cell(NatKind.SYM, NatKind.PRC).direct()).isGreaterThan(0.9);
+    }
+
+    @Test
+    void tcp_and_quic_together_reach_nobody_less() {
+        List<NatKind> kinds = List.of(NatKind.PRC, NatKind.BLOCKED);
+        NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
+        assertThat(matrix.direct()).isEqualTo(1);
+    }
+
+    @Test
     void a_matrix_has_each_pair_both_ways_and_a_picture() {
         List<NatKind> kinds = List.of(NatKind.PRC, NatKind.SYM);
         NatMatrix matrix = NatMatrix.run(Transport.SRP, kinds, ONE_WAY, 1, 2, Progress.NONE);

@@ -23,7 +23,7 @@ class OverlayBothWorldsTest {
     private record Reached(int alive, int wanted, int possible, int reached) {}
 
     @ParameterizedTest
-    @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "GNUTELLA", "NAPSTER"})
+    @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "KADEMLIA", "GNUTELLA", "NAPSTER"})
     void the_same_are_reached_on_sockets_and_in_virtual_time(OverlayKind kind) {
         OverlaySettings settings = OverlaySettings.of(kind, PEERS, 7);
         List<String> broken = new ArrayList<>();

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,9 +91,90 @@ class OverlayJobSimulatedTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "GNUTELLA"})
+    @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "KADEMLIA", "GNUTELLA"})
     void equal_seeds_give_equal_rounds(OverlayKind kind) {
         assertThat(run(settings(kind), "30%", 1)).isEqualTo(run(settings(kind), "30%", 1));
+    }
+
+    @Test
+    void kademlia_finds_peers_and_content_also_when_a_third_is_dead() {
+        OverlaySummary summary = run(settings(OverlayKind.KADEMLIA), "30%", 3);
+        assertThat(summary.ok()).isTrue();
+        assertThat(summary.alive()).isEqualTo(7);
+        assertThat(summary.rounds())
+                .allSatisfy(round -> assertThat(round.share()).isGreaterThanOrEqualTo(0.8));
+        assertThat(summary.rounds().getLast().messages()).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KADEMLIA", "GOSSIPSUB"})
+    void nobody_is_reached_beyond_a_partition_until_it_is_over(OverlayKind kind) {
+        OverlaySettings settings = settings(kind);
+        try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
+                OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
+            job.start();
+            assertThat(job.obey(OverlayControl.parse("partition 50%"))).contains("5 of 10");
+            job.round();
+            OverlayRound cut = job.round();
+            assertThat(cut.possible()).isLessThan(cut.wanted());
+            assertThat(cut.reached()).isEqualTo(cut.possible());
+            job.obey(OverlayControl.parse("heal"));
+            List<OverlayRound> after = Stream.generate(job::round).limit(8).toList();
+            assertThat(after.getLast().share()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void what_hostile_members_hide_may_die_with_who_provides_it() {
+        OverlaySettings settings = settings(OverlayKind.KADEMLIA);
+        try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
+                OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
+            job.start();
+            job.round();
+            String said = job.obey(OverlayControl.parse("hostile 2"));
+            job.round();
+            job.kill(Victims.parse(said.replaceAll(".*around what peer (\\d+) .*", "$1")));
+            job.round();
+            assertThat(job.round().share()).isGreaterThanOrEqualTo(0.8);
+        }
+    }
+
+    @Test
+    void who_looks_on_sees_the_hops_of_each_lookup() {
+        OverlaySettings settings = settings(OverlayKind.KADEMLIA);
+        List<OverlayPicture> seen = new ArrayList<>();
+        try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
+                OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
+            job.start();
+            job.show(new Onlooker() {
+                @Override
+                public boolean isThere() {
+                    return true;
+                }
+
+                @Override
+                public void sees(OverlayPicture picture) {
+                    seen.add(picture);
+                }
+            });
+            while (seen.stream().noneMatch(OverlayJobSimulatedTest::showsAnEnd)) {
+                job.round();
+            }
+        }
+        OverlayPicture.Walk walk = seen.getLast().walks().stream()
+                .filter(one -> !one.steps().isEmpty())
+                .findFirst()
+                .orElseThrow();
+        assertThat(walk.outcome()).contains("found");
+        assertThat(walk.steps())
+                .allSatisfy(step -> assertThat(step.from()).isEqualTo(walk.from()))
+                .allSatisfy(step -> assertThat(step.hops()).isPositive());
+        assertThat(seen.getLast().peers()).hasSize(PEERS);
+    }
+
+    private static boolean showsAnEnd(OverlayPicture picture) {
+        return picture.walks().stream()
+                .anyMatch(walk -> walk.done() && !walk.steps().isEmpty());
     }
 
     @Test

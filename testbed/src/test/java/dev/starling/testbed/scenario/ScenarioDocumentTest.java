@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/scenarios.md says what is there. */
@@ -36,12 +37,23 @@ class ScenarioDocumentTest {
 
     @Test
     void the_checks_on_the_page_are_those_that_there_are() throws IOException {
-        assertThat(new TreeSet<>(find("^\\| `([a-z-]+): ", page()))).isEqualTo(new TreeSet<>(Checks.names()));
+        TreeSet<String> checks = new TreeSet<>(Checks.names());
+        checks.addAll(OverlayChecks.names());
+        assertThat(new TreeSet<>(find("^\\| `([a-z-]+): ", page()))).isEqualTo(checks);
     }
 
     @Test
     void the_scenarios_on_the_page_are_those_that_come_along() throws IOException {
-        assertThat(find("^\\| `([a-z-]+)` \\|", page())).isEqualTo(ScenarioLibrary.NAMES);
+        assertThat(find("^\\| `([a-z-]+)` \\|", page()))
+                .isEqualTo(Stream.concat(ScenarioLibrary.NAMES.stream(), ScenarioLibrary.OVERLAYS.stream())
+                        .toList());
+        for (String name : ScenarioLibrary.OVERLAYS) {
+            assertThat(page())
+                    .contains("| `" + name + "` | "
+                            + OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow())
+                                    .about()
+                            + " |");
+        }
         for (String name : ScenarioLibrary.NAMES) {
             assertThat(page())
                     .contains("| `" + name + "` | "

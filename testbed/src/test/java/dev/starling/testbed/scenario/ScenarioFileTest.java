@@ -66,6 +66,7 @@ class ScenarioFileTest {
                     '{name: x, event: [{at: soon, do: add}]}' ~ the key "event.at" wants a time
                     '{name: x, event: [{at: 1s, do: dance}]}' ~ there is no command "dance"
                     '{name: x, event: [{at: 1s, do: loss 0.5}]}' ~ in a simulated scenario only
+                    '{name: x, event: [{at: 1s, do: add, show: map}]}' ~ there is no view "map"; there are [network, spacetime
                     '{name: x, checks: {luck: 1}}' ~ there is no check "luck"
                     '{name: x' ~ not YAML
                     '- 1' ~ a scenario is a list of keys with values

@@ -3,8 +3,13 @@ package dev.starling.testbed.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.World;
+import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
+import dev.starling.testbed.overlay.OverlayRound;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +30,53 @@ class ScenarioLibraryTest {
                     ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (at, control) -> {}, step -> {});
             assertThat(result.held())
                     .as("%s\n%s\n%s", result.started(), result.steps(), result.verdicts())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void lessons_say_in_words_what_is_to_be_done_and_what_was_to_be_seen() {
+        List<Scenario> lessons = ScenarioLibrary.NAMES.stream()
+                .map(name -> ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow()))
+                .filter(Scenario::lesson)
+                .toList();
+        assertThat(lessons)
+                .hasSize(5)
+                .allSatisfy(lesson -> assertThat(lesson.events())
+                        .allSatisfy(event -> assertThat(List.of(event.press(), event.say(), event.see()))
+                                .doesNotContain("")));
+        OverlayScenario server =
+                OverlayScenario.parse(ScenarioLibrary.text("lesson-server").orElseThrow());
+        assertThat(server.events())
+                .allSatisfy(event -> assertThat(List.of(event.press(), event.say(), event.see()))
+                        .doesNotContain(""));
+    }
+
+    static Stream<String> overlays() {
+        return ScenarioLibrary.OVERLAYS.stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("overlays")
+    void a_scenario_of_an_overlay_holds(String name) {
+        OverlayScenario scenario =
+                OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());
+        assertThat(scenario.name()).isEqualTo(name);
+        assertThat(scenario.checks()).isNotEmpty();
+        try (World world = MainJob.simulatedWorld(scenario.seed())) {
+            List<OverlayRound> rounds = new ArrayList<>();
+            OverlayScenarioRun.Result result =
+                    OverlayScenarioRun.run(scenario, world, Progress.NONE, () -> {}, new OverlayScenarioRun.Listener() {
+                        @Override
+                        public void happened(OverlayScenario.Event event, String what) {}
+
+                        @Override
+                        public void round(OverlayRound round) {
+                            rounds.add(round);
+                        }
+                    });
+            assertThat(result.held())
+                    .as("%s\n%s\n%s", result.started(), result.verdicts(), rounds)
                     .isTrue();
         }
     }

@@ -8,9 +8,22 @@ if (fragment.get('token')) {
 }
 /** A run to replay, if the address carried one. */
 export const sharedRun = fragment.get('replay');
+/** What somebody looked at who passed the address on. */
+export const looked = { view: fragment.get('view'), peer: fragment.get('peer'), trace: fragment.get('trace'), time: fragment.get('time') };
 if (location.hash) {
   history.replaceState(null, '', location.pathname); // Neither the token nor the run stays in the address bar.
 }
+
+/** Puts what one looks at into the address, so that it opens the same again. */
+export function look(part) {
+  Object.assign(looked, part);
+  const words = Object.entries(looked).filter(([, value]) => value !== null && value !== '').map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+  history.replaceState(null, '', location.pathname + (words.length ? '#' + words.join('&') : ''));
+}
+
+/** A run that was saved as one file: what a testbed would have answered. */
+const saved = globalThis.starlingRun;
+export const isSaved = saved !== undefined;
 
 const headers = () => ({ 'X-Starling-Token': localStorage.getItem(KEY) ?? '' });
 
@@ -31,10 +44,26 @@ async function answer(response) {
 }
 
 export async function get(path) {
+  if (isSaved) {
+    return fromFile(path);
+  }
   return answer(await fetch(path, { headers: headers() }));
 }
 
+function fromFile(path) {
+  const [route, query] = path.split('?');
+  const from = Number(new URLSearchParams(query).get('from'));
+  const found = route === '/api/history' ? saved.history.find(part => from < part.next) : saved.answers[route];
+  if (!found) {
+    throw new Refused(404, 'This was not saved with the run.');
+  }
+  return found;
+}
+
 export async function post(path, body) {
+  if (isSaved) {
+    throw new Refused(405, 'This run was saved: it can be watched, and not be changed.');
+  }
   return answer(await fetch(path, {
     method: 'POST',
     headers: { ...headers(), 'Content-Type': 'application/json' },
@@ -42,8 +71,14 @@ export async function post(path, body) {
   }));
 }
 
-/** Reads events until the end of time; onState hears 'on', 'off' and 'refused'. */
+/** Reads events until the end of time, or until onEvent says true: nothing more will come. onState hears 'on', 'over', 'off', 'ended' where nobody answers any more, and 'refused'. */
 export async function follow(onEvent, onState) {
+  if (isSaved) {
+    onEvent(saved.overview);
+    onState('saved');
+    return;
+  }
+  let failures = 0;
   for (let pause = 300; ; pause = Math.min(pause * 2, 5000)) {
     try {
       const response = await fetch('/api/events', { headers: headers() });
@@ -54,25 +89,30 @@ export async function follow(onEvent, onState) {
       if (response.ok) {
         onState('on');
         pause = 300;
-        await readEvents(response.body.getReader(), onEvent);
+        failures = 0;
+        if (await readEvents(response.body.getReader(), onEvent)) {
+          onState('over');
+          return;
+        }
       }
     } catch (problem) {
       if (!(problem instanceof TypeError) && problem.name !== 'AbortError') {
         throw problem;
       }
     }
-    onState('off');
+    onState(++failures > 3 ? 'ended' : 'off');
     await new Promise(done => setTimeout(done, pause));
   }
 }
 
+/** Whether nothing more will come. */
 async function readEvents(reader, onEvent) {
   const decoder = new TextDecoder();
   let parts = [];
   for (;;) {
     const { done, value } = await reader.read();
     if (done) {
-      return;
+      return false;
     }
     const text = decoder.decode(value, { stream: true });
     if (!text.includes('\n')) {
@@ -82,8 +122,8 @@ async function readEvents(reader, onEvent) {
     const lines = (parts.join('') + text).split('\n');
     parts = [lines.pop()];
     for (const line of lines) {
-      if (line.startsWith('data:')) {
-        onEvent(JSON.parse(line.slice(5)));
+      if (line.startsWith('data:') && onEvent(JSON.parse(line.slice(5))) === true) {
+        return true;
       }
     }
   }

@@ -1,6 +1,6 @@
 // The page: views, keys, dialogs, and the stream of events that everything follows.
 import { store, take, onChange, changed, seconds, millis } from './store.js';
-import { follow, get, sharedRun } from './api.js';
+import { follow, get, sharedRun, look, looked } from './api.js';
 import { theme, applyTheme } from './colours.js';
 import { press, replay, toast } from './controls.js';
 import { element, table, whileOpen } from './tables.js';
@@ -10,6 +10,12 @@ import * as traces from './traces.js';
 import * as snapshots from './snapshots.js';
 import * as charts from './charts.js';
 import './peer.js';
+import * as timeline from './timeline.js';
+import { choose as chooseMessage } from './spread.js';
+import './lessons.js';
+import { fullScreen } from './hall.js';
+import './comparing.js';
+import { choose } from './lesson.js';
 import { startTour, endTour, touring } from './tour.js';
 import { health } from './store.js';
 
@@ -27,6 +33,7 @@ export function show(name) {
     $(each).hidden = each !== name;
     VIEWS[each].visible(each === name);
   }
+  look({ view: name === 'network' ? null : name });
 }
 
 names.forEach((name, index) => {
@@ -55,10 +62,41 @@ function head() {
     chip(element('b', String(store.peers.size)), ' peers'), chip('topology ', element('b', topology)), chip(element('b', transport)));
 }
 
+const paces = []; // When the world was at which time, over the last seconds.
+
+/** What the page or the machine does not keep up with. */
+function behind() {
+  if (store.past) {
+    paces.length = 0;
+    $('behind').hidden = true;
+    return;
+  }
+  const now = { wallMs: performance.now(), timeNs: store.timeNs, key: `${store.clock.paused} ${store.clock.speed}` };
+  if (paces.length && (paces.at(-1).key !== now.key || paces.at(-1).timeNs > now.timeNs)) {
+    paces.length = 0;
+  }
+  paces.push(now);
+  while (paces.length > 2 && now.wallMs - paces[0].wallMs > 4000) {
+    paces.shift();
+  }
+  const wall = now.wallMs - paces[0].wallMs;
+  const wanted = store.clock.speed;
+  const pace = wall > 2000 ? (now.timeNs - paces[0].timeNs) / 1e6 / wall : wanted;
+  const words = [];
+  if (store.clock.simulated && !store.clock.paused && Number.isFinite(wanted) && pace < .7 * wanted) {
+    words.push(`${pace.toFixed(pace < .1 ? 3 : 1)}× of ${wanted}×: this machine cannot keep up`);
+  }
+  if (store.missed > 0) {
+    words.push(`${Math.max(1, Math.round(100 * store.missed / Math.max(1, store.next)))} % of what happened went by too quickly to be counted`);
+  }
+  $('behind').textContent = $('behind').title = words.join('; ');
+  $('behind').hidden = !words.length;
+}
+
 function numbers() {
   const summary = store.summary;
   const rows = [
-    ['links', summary.links], ['pings', `${summary.pingsAnswered} of ${summary.pingsSent}`], ['round trip', millis(summary.rttMsP50)],
+    ['links', summary.links], ['pings', store.past ? '–' : `${summary.pingsAnswered} of ${summary.pingsSent}`], ['round trip', millis(summary.rttMsP50)],
     ['published', summary.published], ['delivered', summary.delivered],
   ];
   $('numbers').replaceChildren(...rows.map(([name, value]) => {
@@ -74,6 +112,7 @@ const fillTable = whileOpen($('net-table'), () => table('Peers', [
 [...store.peers.values()], peer => network.select(peer.number)));
 
 let speed = '';
+let generation = null;
 
 /** Whoever set the speed, the page shows it. */
 function showSpeed() {
@@ -89,29 +128,51 @@ function showSpeed() {
 }
 
 onChange(what => {
+  if (what.has('live')) {
+    return;
+  }
   showSpeed();
   $('time').textContent = seconds(store.timeNs);
-  if (what.has('all') || what.has('nodes')) {
+  if (what.has('all') || what.has('nodes') || what.has('topology')) {
     head();
   }
+  behind();
   if (what.has('all')) {
+    if (generation !== null && generation !== store.generation) {
+      look({ peer: null, trace: null, time: null }); // They were another run's.
+    }
+    generation = store.generation;
     if (!store.peers.has(store.a)) {
       store.a = [...store.peers.keys()][0] ?? 0;
     }
-    if (!store.peers.has(store.b)) {
-      store.b = [...store.peers.keys()][1] ?? 1;
+    if (!store.peers.has(store.b) || store.b === store.a) {
+      store.b = [...store.peers.keys()].find(number => number !== store.a) ?? 1;
     }
     changed('selection');
+    if (looked.peer !== null) {
+      network.select(Number(looked.peer));
+    }
+    if (looked.trace) {
+      chooseMessage(looked.trace);
+    }
+    timeline.open();
   }
   numbers();
   fillTable();
 });
 
-const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], refused: ['off', 'no token'] };
-follow(take, state => {
+const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], saved: ['on', 'a saved run'] };
+follow(event => event.type === 'overlay' ? location.reload() : take(event), state => {
   const [style, text] = STATES[state];
   $('connection').className = 'dot ' + style;
   $('connection').textContent = text;
+  document.body.classList.toggle('saved', state === 'saved');
+  const ended = state === 'ended' || state === 'refused' || state === 'saved';
+  if (ended !== store.ended) {
+    store.ended = ended;
+    document.body.classList.toggle('ended', ended && state !== 'saved');
+    changed('ended');
+  }
   if (state === 'refused') {
     toast('This page belongs to another run. Open the address that the testbed printed when it started: it carries the token of this run.', false);
   }
@@ -129,7 +190,7 @@ async function share(file) {
     $('share-link').value = `${location.origin}/#replay=${encode(text)}`;
     $('share-problem').textContent = '';
     $('share-what').textContent = store.clock.simulated
-      ? 'The file holds how the run began and each control with its time. In the simulated world it replays exactly, event by event.'
+      ? 'The file holds how the run began and each control with its time. It replays exactly, event by event: here, on any testbed’s page, or by ./starling testbed replay FILE. The link opens where a testbed has this address.'
       : 'The file holds how the run began and each control with its time. Real peers are asked the same at the same times; what the machine and its sockets do may differ.';
     if (!$('dialog-share').open) {
       $('dialog-share').showModal();
@@ -148,7 +209,7 @@ $('copy-link').addEventListener('click', () => {
 $('save-file').addEventListener('click', () => {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([$('share-file').value], { type: 'text/plain' }));
-  link.download = `starling-${store.run.seed}.run`;
+  link.download = `starling-${store.run.seed}.jsonl`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 1000);
 });
@@ -190,14 +251,15 @@ $('theme').addEventListener('click', otherTheme);
 const KEYS = [
   ['1 … 5', 'network, space–time, traces, snapshots, charts'], ['space', 'pause or go on'], ['.', 'step 50 ms'], ['p', 'ping A → B'], ['b', 'publish from A'],
   ['n', 'add a peer'], ['k', 'kill A'], ['c', 'cut A – B'], ['h', 'heal everything'], ['s', 'take a snapshot'], ['/', 'find a peer, or search traces'],
-  ['0  +  −', 'show all, zoom in, zoom out'], ['arrows', 'in a picture: choose a peer, or pan'], ['r', 'share or replay'], ['t', 'dark or light'], ['g', 'the tour'], ['?', 'this'], ['Esc', 'close'],
+  ['0  +  −', 'show all, zoom in, zoom out'], ['arrows', 'in a picture: choose a peer, or pan'], ['v  e', 'play again; back to now'], ['[  ]', 'the mark before or behind'], ['r', 'share or replay'], ['l', 'lessons and scenarios'], ['f', 'the picture alone, with large labels'], ['t', 'dark or light'], ['g', 'the tour'], ['?', 'this'], ['Esc', 'close'],
 ];
 $('keys').replaceChildren(...KEYS.flatMap(([key, what]) => [element('dt', key), element('dd', what)]));
 $('help').addEventListener('click', () => $('dialog-help').showModal());
 
 const ACTIONS = {
   ' ': () => press('pause'), '.': () => press('step'), p: () => press('ping-ab'), b: () => press('publish'), n: () => press('add'), k: () => press('kill'),
-  c: () => press('cut'), h: () => press('heal'), s: () => press('snapshot'), r: () => share(), t: otherTheme, g: startTour, '?': () => $('dialog-help').showModal(),
+  v: timeline.play, e: timeline.now, '[': () => timeline.jump(-1), ']': () => timeline.jump(1),
+  c: () => press('cut'), h: () => press('heal'), s: () => press('snapshot'), r: () => share(), l: choose, t: otherTheme, f: fullScreen, g: startTour, '?': () => $('dialog-help').showModal(),
   0: () => $('spacetime').hidden ? network.fit() : spacetime.all(),
   '/': () => ($('traces').hidden ? $('find') : $('tr-search')).focus(),
 };
@@ -217,10 +279,10 @@ document.addEventListener('keydown', event => {
   ACTIONS[event.key]();
 });
 
-show('network');
+show(names.includes(looked.view) ? looked.view : 'network');
 if (!localStorage.getItem('starling-toured')) {
-  toast('New here? Press g for a tour in six steps.');
+  toast('New here? Press g for a tour in six steps, or l for a lesson.');
 }
 
 // What the page shows, for tests that compare it with the testbed behind it.
-window.starling = { store, network: network.drawn, spacetime: spacetime.drawn, charts: charts.drawn };
+window.starling = { store, network: network.drawn, spacetime: spacetime.drawn, charts: charts.drawn, timeline: timeline.drawn, travel: timeline.goTo };

@@ -2,6 +2,7 @@
 import { store, onChange, millis } from './store.js';
 import { colour, kindColour } from './colours.js';
 import { table, whileOpen } from './tables.js';
+import { choose } from './spread.js';
 
 const $ = id => document.getElementById(id);
 let charts = null;
@@ -16,6 +17,9 @@ function begin() {
     charts[name] = echarts.init($('ch-' + name), null, { renderer: 'canvas' });
     sizes.observe($('ch-' + name));
   }
+  for (const name of ['delay', 'coverage']) {
+    charts[name].on('click', bar => choose(items()[bar.dataIndex].id));
+  }
 }
 
 const tooltip = () => ({
@@ -28,7 +32,7 @@ function frame(more) {
   const label = { color: colour('dim'), fontSize: 11 };
   return {
     animation: false, textStyle: { fontFamily: 'system-ui, sans-serif' }, tooltip: tooltip(),
-    grid: { left: 52, right: 16, top: 34, bottom: 34 },
+    grid: { left: 52, right: 26, top: 34, bottom: 34 },
     legend: { textStyle: { color: colour('dim'), fontSize: 11 }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll' },
     xAxis: { axisLine: line, axisLabel: label, ...more.xAxis },
     yAxis: { axisLabel: label, splitLine: line, nameTextStyle: label, ...more.yAxis },
@@ -57,6 +61,9 @@ function rates() {
   return points.slice(-240);
 }
 
+/** The chosen message stands out among the others. */
+const marked = (item, value) => store.message === null || store.message === item.id || !store.items.has(store.message) ? value : { value, itemStyle: { opacity: .4 } };
+
 function draw() {
   if (!shown) {
     return;
@@ -67,7 +74,7 @@ function draw() {
   last = performance.now();
   const all = items();
   const names = all.map((item, index) => `${index + 1} ${short(item)}`);
-  const bars = (name, key, shade) => ({ name, type: 'bar', data: all.map(item => item[key]), itemStyle: { color: colour(shade) } });
+  const bars = (name, key, shade) => ({ name, type: 'bar', data: all.map(item => marked(item, item[key])), itemStyle: { color: colour(shade) } });
   charts.delay.setOption(frame({
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', name: 'ms' },
     series: [bars('median', 'p50', 'accent'), bars('95 %', 'p95', 'warm'), bars('last', 'max', 'violet')],
@@ -75,12 +82,12 @@ function draw() {
   charts.coverage.setOption(frame({
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', min: 0, max: 100, name: '%' },
     series: [{ name: 'received by', type: 'bar', itemStyle: { color: colour('good') },
-      data: all.map(item => item.of ? Math.round(1000 * item.delivered / item.of) / 10 : 0) }],
+      data: all.map(item => marked(item, item.of ? Math.round(1000 * item.delivered / item.of) / 10 : 0)) }],
   }), true);
   drawTraffic();
-  const reasons = [...Object.entries(store.lost), ...Object.entries(store.drops).map(([word, count]) => ['net: ' + word, count])];
+  const reasons = Object.entries(store.lost);
   charts.drops.setOption(frame({
-    xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: 11, interval: 0, width: 110, overflow: 'break' } },
+    xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: 11, interval: 0, width: 110, lineHeight: 14, overflow: 'break' } },
     yAxis: { type: 'value' },
     graphic: reasons.length ? [] : [{ type: 'text', left: 'center', top: 'middle', style: { text: 'Nothing was lost so far.', fill: colour('dim'), fontSize: 13 } }],
     series: [{ name: 'lost', type: 'bar', barMaxWidth: 60, itemStyle: { color: colour('bad') }, data: reasons.map(([, count]) => count) }],
@@ -90,26 +97,31 @@ function draw() {
 function drawTraffic() {
   const points = rates();
   const kinds = store.traffic.map(each => each.kind).filter(kind => points.some(point => point.perSecond[kind] > 0));
+  const asked = store.controls.filter(({ ok, timeNs }) => ok && points.length && timeNs >= points[0].timeNs && timeNs <= points.at(-1).timeNs).slice(-12);
+  const apart = points.length ? (points.at(-1).timeNs - points[0].timeNs) / 30 : 0;
+  const named = ({ timeNs, command }, index) => index && timeNs - asked[index - 1].timeNs < apart ? '' : command.slice(0, 18);
   charts.traffic.setOption(frame({
     xAxis: { type: 'value', min: 'dataMin', max: 'dataMax', axisLabel: { color: colour('dim'), formatter: value => value.toFixed(1) + ' s' }, splitLine: { show: false } },
     yAxis: { type: 'value' },
-    series: kinds.map(kind => ({
+    series: kinds.map((kind, index) => ({
       name: kind, type: 'line', symbol: 'none', lineStyle: { width: 1.6, color: kindColour(kind) }, itemStyle: { color: kindColour(kind) },
       areaStyle: { opacity: .12, color: kindColour(kind) },
       data: points.map(point => [point.timeNs / 1e9, Math.round(point.perSecond[kind] ?? 0)]),
+      markLine: index ? undefined : { symbol: 'none', silent: true, lineStyle: { color: colour('warm'), type: 'solid', width: 1 }, label: { color: colour('dim'), fontSize: 10, position: 'insideEndTop', formatter: mark => mark.name },
+        data: asked.map((each, index) => ({ xAxis: each.timeNs / 1e9, name: named(each, index) })) },
     })),
   }), true);
 }
 
 const fillTable = whileOpen($('ch-table'), () => [
   table('Published messages', [
-    ['text', item => item.text], ['from', item => item.from, true], ['received by', item => `${item.delivered} of ${item.of}`, true],
+    ['text', item => item.text], ['from', item => item.from, true], ['received by', item => `${item.delivered} of ${item.of}`, true], ['newcomers later', item => item.later, true],
     ['median', item => millis(item.p50), true], ['95 %', item => millis(item.p95), true], ['last', item => millis(item.max), true]], items()),
   table('Traffic by kind', [
     ['kind', row => row.kind], ['sent', row => row.sent, true], ['received', row => row.received, true],
     ['lost', row => row.lost, true], ['bytes', row => row.bytes, true]], store.traffic),
   table('Lost, by reason', [['reason', row => row[0]], ['messages', row => row[1], true]], Object.entries(store.lost)),
-  table('Dropped by the simulated network', [['reason', row => row[0]], ['datagrams', row => row[1], true]], Object.entries(store.drops)),
+  table('All that the simulated network dropped, between seeds and strangers too', [['reason', row => row[0]], ['datagrams', row => row[1], true]], Object.entries(store.drops)),
 ]);
 
 export function visible(now) {
@@ -122,6 +134,18 @@ export function visible(now) {
   }
 }
 
+/** For pictures to keep: each chart as a canvas, or as the text of an SVG. */
+export const pictures = (asText, ground) => Object.entries(charts).map(([name, chart]) => {
+  if (!asText) {
+    return [name, chart.getRenderedCanvas({ pixelRatio: 2, backgroundColor: ground })];
+  }
+  const other = echarts.init(null, null, { renderer: 'svg', ssr: true, width: chart.getWidth(), height: chart.getHeight() });
+  other.setOption({ ...chart.getOption(), backgroundColor: ground, animation: false });
+  const text = other.renderToSVGString();
+  other.dispose();
+  return [name, text];
+});
+
 /** What is drawn, for tests. */
 export function drawn() {
   return Object.fromEntries(Object.entries(charts ?? {}).map(([name, chart]) =>
@@ -129,7 +153,7 @@ export function drawn() {
 }
 
 onChange(what => {
-  if (what.has('theme') || shown && performance.now() - last > 900) {
+  if (what.has('theme') || what.has('message') || shown && performance.now() - last > 900) {
     draw();
   }
   if (shown) {

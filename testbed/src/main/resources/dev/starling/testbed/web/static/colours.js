@@ -6,18 +6,30 @@ export function colour(name) {
   return cache[name] ??= getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
 }
 
-const KINDS = ['accent', 'warm', 'blue', 'violet', 'good', 'bad'];
-const EXTRA = ['#e58fb1', '#8fd0e5', '#c5d86d', '#d9a066', '#a0a8ff', '#7fb79b'];
-const kinds = new Map();
+/** What messages are called, their colour, and what they say. Red is for what is lost. */
+const KINDS = {
+  PUBLISH: ['accent', 'carries what a peer has published'],
+  MESSAGE: ['accent', 'carries what a peer has published'],
+  STREAM: ['good', 'to one peer alone: payments, and the markers of snapshots'],
+  PING: ['warm', 'are you there?'],
+  PONG: ['blue', 'I am here'],
+  JOIN: ['violet', 'may I be your neighbour?'],
+  INTRO: ['#e58fb1', 'meet somebody whom I know'],
+  SYNC: ['#8fd0e5', 'this is what I have'],
+  QUERY: ['#c5d86d', 'send me what I lack'],
+};
+const EXTRA = ['#d9a066', '#a0a8ff', '#7fb79b', '#b0a07a'];
 
-/** A colour for each kind of message, always the same one. */
+/** A colour for each kind of message: the same in every view and every run. */
 export function kindColour(kind) {
-  if (!kinds.has(kind)) {
-    kinds.set(kind, kinds.size);
-  }
-  const index = kinds.get(kind);
-  return index < KINDS.length ? colour(KINDS[index]) : EXTRA[(index - KINDS.length) % EXTRA.length];
+  const [name] = KINDS[kind] ?? [EXTRA[[...kind].reduce((sum, letter) => sum + letter.codePointAt(0), 0) % EXTRA.length]];
+  return name.startsWith('#') ? name : colour(name);
 }
+
+export const kindMeaning = kind => KINDS[kind]?.[1] ?? '';
+
+/** Hops from the publisher: near is warm, far is cold. */
+export const hopColour = hop => d3.interpolateRgbBasis([colour('warm'), colour('accent'), colour('blue'), colour('violet')])(Math.min(1, (hop - 1) / 7));
 
 /** Dark or light: what was chosen, or what the system prefers. */
 export function theme() {

@@ -1,7 +1,10 @@
 // Every control: what it sends, when it is offered, and what came of it.
-import { store, onChange, changed, seconds } from './store.js';
-import { post } from './api.js';
+import { store, live, onChange, changed, seconds } from './store.js';
+import { post, isSaved } from './api.js';
 import { element } from './tables.js';
+import { beforehand } from './spread.js';
+import { returnToNow } from './past.js';
+import { goTo } from './timeline.js';
 
 const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
@@ -25,22 +28,20 @@ const COMMANDS = {
   snapshot: () => 'snapshot',
 };
 
-let waiting = 0;
-
-/** Sends a command; its answer goes to the toast, what happened to everybody's log. */
-export async function send(command) {
-  waiting++;
-  document.body.classList.toggle('busy', true);
+/** Sends a command; what comes of it stands in everybody's log, and a refusal is told at once. */
+export async function send(command, quietly = false) {
+  if (store.past) {
+    returnToNow(); // What is done is done now.
+  }
   try {
     const answer = await post('/api/control', { command });
-    toast(answer.text, answer.ok);
+    if (!quietly && !answer.ok) {
+      toast(answer.text, false);
+    }
     return answer;
   } catch (problem) {
     toast(problem.message, false);
     return { ok: false, text: problem.message };
-  } finally {
-    waiting--;
-    document.body.classList.toggle('busy', waiting > 0);
   }
 }
 
@@ -53,22 +54,24 @@ export function press(name) {
     toast(whyNot(name), false);
     return Promise.resolve();
   }
-  return send(COMMANDS[name]());
+  const line = COMMANDS[name]();
+  return beforehand(line).then(() => send(line));
 }
 
 const SIMULATED = new Set(['loss', 'latency', 'pause', 'step', 'speed']);
-const known = word => store.forms.some(form => form.split(/[ ,]/)[0] === word || form.startsWith('pause') && word === 'resume');
-
 function offered(name) {
-  return (!SIMULATED.has(name) || store.clock.simulated) && (name !== 'snapshot' || known('snapshot'))
+  return !store.ended && (!SIMULATED.has(name) || store.clock.simulated) && (name !== 'snapshot' || !store.run.whyNoSnapshot)
     && (name !== 'replay' || store.run.replayable);
 }
 
 function whyNot(name) {
+  if (store.ended) {
+    return 'The testbed has ended.';
+  }
   if (SIMULATED.has(name)) {
     return 'Only with --simulated: real peers have what the machine gives them, and real time does not wait.';
   }
-  return name === 'snapshot' ? 'This testbed takes no snapshots.' : 'This testbed cannot be started again.';
+  return name === 'snapshot' ? store.run.whyNoSnapshot : 'This testbed cannot be started again.';
 }
 
 function replaySeed() {
@@ -97,6 +100,10 @@ export function toast(text, ok = true) {
   box.textContent = text;
   box.className = ok ? 'toast' : 'toast no';
   box.hidden = false;
+  if (box.matches(':popover-open')) {
+    box.hidePopover();
+  }
+  box.showPopover(); // Above a dialog, too.
   clearTimeout(toastTimer);
   toastTimer = setTimeout(() => { box.hidden = true; }, ok ? 3500 : 7000);
 }
@@ -112,6 +119,12 @@ document.querySelectorAll('form[data-form]').forEach(form => form.addEventListen
   event.preventDefault();
   press(form.dataset.form);
 }));
+// Who has clicked with a pointer has the keys of the page again: space would press the same once more.
+document.addEventListener('click', event => {
+  if (event.detail > 0 && event.target.closest('button[data-command]')) {
+    document.activeElement.blur();
+  }
+});
 $('swap').addEventListener('click', () => {
   [store.a, store.b] = [store.b, store.a];
   changed('selection', 'inspect');
@@ -126,13 +139,88 @@ for (const side of ['a', 'b']) {
 }
 $('loss').addEventListener('input', () => { $('loss-out').textContent = value('loss') + ' %'; });
 
+const told = new Set();
+
+/** A command that begins, or what came of one that is under way: how a publication goes on is told meanwhile. */
 function log(timeNs, command, ok, text) {
-  const entry = document.createElement('li');
-  entry.append(element('time', seconds(timeNs) + ' '), element('code', command), element('div', text, ok ? '' : 'no'));
-  $('log').querySelector('.hint')?.remove();
-  $('log').prepend(entry);
-  while ($('log').children.length > 60) {
-    $('log').lastChild.remove();
+  // Who has just come is told the last moments twice.
+  const key = `${timeNs} ${command} ${ok}`;
+  if (told.has(key)) {
+    return;
+  }
+  told.add(key);
+  const list = $('log');
+  const begins = ok === undefined;
+  let entry = begins ? null : [...list.querySelectorAll('.under-way')].findLast(each => each.dataset.asked === command);
+  if (!entry) {
+    entry = document.createElement('li');
+    entry.dataset.asked = command;
+    entry.dataset.since = timeNs;
+    const when = element('button', seconds(timeNs), 'when');
+    when.type = 'button';
+    when.title = 'Look at that moment';
+    when.addEventListener('click', () => goTo(timeNs));
+    entry.append(when, ' ', element('code', command), element('div'));
+    list.querySelector('.hint')?.remove();
+    list.prepend(entry);
+  }
+  entry.className = begins ? 'under-way' : '';
+  entry.querySelector('.give-up')?.remove();
+  if (begins && !isSaved) {
+    entry.lastChild.before(giveUp(command));
+  }
+  entry.lastChild.textContent = begins ? 'under way …' : text;
+  entry.dataset.told = !begins && ok ? text : '';
+  entry.lastChild.className = ok === false ? 'no' : '';
+  while (list.children.length > 60) {
+    list.lastChild.remove();
+  }
+}
+
+/** Ends the waiting; what the command has begun goes on. */
+function giveUp(command) {
+  const button = element('button', 'give up', 'when give-up');
+  button.type = 'button';
+  button.title = 'Wait no longer for it; what it has begun goes on';
+  button.addEventListener('click', async () => {
+    button.disabled = true;
+    await post('/api/give-up', { command }).catch(problem => toast(problem.message, false));
+  });
+  return button;
+}
+
+/** How far the publications are: those that somebody waits for, and those that went on when the waiting was over. */
+function progress() {
+  for (const entry of $('log').querySelectorAll('[data-asked^=publish]')) {
+    const underWay = entry.className === 'under-way';
+    const item = (underWay || entry.dataset.told) && [...live.items.values()].find(each => each.publishedNs >= Number(entry.dataset.since) && entry.dataset.asked.endsWith(each.text));
+    if (item) {
+      const now = `${item.delivered} of ${item.of}`;
+      entry.lastChild.textContent = underWay ? `under way, ${now} …` : entry.dataset.told + (entry.dataset.told.endsWith(now) ? '' : `, by now ${now}`);
+    }
+  }
+}
+
+let shownLoss = null;
+let shownLatency = '';
+
+/** What applies, whoever set it; what somebody is about to type stays. */
+function showConditions() {
+  const { loss, latencyMinMs, latencyMaxMs } = store.conditions;
+  if (!store.clock.simulated) {
+    return;
+  }
+  if (loss !== shownLoss) {
+    shownLoss = loss;
+    const percent = String(Math.round(loss * 1000) / 10);
+    $('loss').value = percent;
+    $('loss-out').textContent = percent + ' %';
+  }
+  const latency = `${latencyMinMs} ${latencyMaxMs}`;
+  if (latency !== shownLatency && latencyMaxMs > 0) {
+    shownLatency = latency;
+    $('lat-min').value = latencyMinMs;
+    $('lat-max').value = latencyMaxMs;
   }
 }
 
@@ -150,28 +238,38 @@ function offer() {
   $('why-snapshot').textContent = offered('snapshot') ? '' : whyNot('snapshot');
 }
 
-onChange((what, messages, obeyed) => {
-  for (const [timeNs, command, ok, text] of obeyed ?? []) {
-    log(timeNs, command, ok, text);
+onChange((what, messages, obeyed, event) => {
+  if (what.has('all')) {
+    told.clear();
+    $('log').replaceChildren(element('li', 'Commands and their answers stand here, whoever gave them.', 'hint'));
   }
+  for (const entry of (event?.asked ?? []).concat(event?.begun ?? [], obeyed ?? []).sort((one, other) => one[0] - other[0])) {
+    log(...entry);
+  }
+  progress();
   if (what.has('selection')) {
     $('a').value = store.a;
     $('b').value = store.b;
   }
-  if (what.has('all')) {
+  if (what.has('all') || what.has('ended')) {
     offer();
+  }
+  if (what.has('all')) {
     $('seed').value = store.run.seed;
     const numbers = [...store.peers.keys()];
     const half = numbers.length >> 1;
     $('parts').value = numbers.length > 1 ? `${numbers[0]}-${numbers[half - 1]} | ${numbers[half]}-${numbers.at(-1)}` : '';
+  }
+  if (what.has('all') || what.has('topology')) {
     if (![...$('shape').options].some(option => option.value === store.run.topology)) {
       $('shape').add(new Option(store.run.topology));
     }
     $('shape').value = store.run.topology;
   }
+  showConditions();
   if (what.has('cut')) {
-    const more = store.cut.length > 12 ? [`and ${store.cut.length - 12} more`] : [];
-    $('cuts').replaceChildren(...store.cut.slice(0, 12).concat(more).map(line => element('li', line)));
+    const lines = store.cut.length ? store.cut.slice(0, 12).concat(store.cut.length > 12 ? [`and ${store.cut.length - 12} more`] : []) : ['Nothing is cut.'];
+    $('cuts').replaceChildren(...lines.map(line => element('li', line, store.cut.length ? '' : 'hint')));
   }
   $('pause').textContent = store.clock.paused ? '▶' : '❚❚';
   $('pause').setAttribute('aria-label', store.clock.paused ? 'Go on' : 'Pause');

@@ -2,6 +2,8 @@
 
 const MAX = 150_000;
 
+const ARRAYS = ['sent', 'end', 'from', 'to', 'kind', 'state', 'bytes', 'why'];
+
 export const SENT = 0, RECEIVED = 1, LOST = 2;
 
 export class Events {
@@ -17,16 +19,21 @@ export class Events {
     this.to = new Int32Array(1024);
     this.kind = new Uint8Array(1024);
     this.state = new Uint8Array(1024);
+    this.bytes = new Uint32Array(1024);
+    this.why = new Uint8Array(1024);
     this.kinds = [];
+    this.reasons = [];
     this.byMessage = new Map();
-    this.marks = []; // {timeNs, peer, what, text}
+    this.marks = []; // {timeNs, peer, what, text, item}
+    this.links = []; // {timeNs, one, other, up}
+    this.took = 60e6; // A message on its way, on the average of the last ones.
     this.next = -1;
     this.longest = 0;
     this.dropped = 0;
   }
 
   grow() {
-    for (const name of ['sent', 'end', 'from', 'to', 'kind', 'state']) {
+    for (const name of ARRAYS) {
       const bigger = new this[name].constructor(this[name].length * 2);
       bigger.set(this[name]);
       this[name] = bigger;
@@ -36,7 +43,7 @@ export class Events {
   /** Forgets the older third. */
   forget() {
     const gone = Math.floor(this.size / 3);
-    for (const name of ['sent', 'end', 'from', 'to', 'kind', 'state']) {
+    for (const name of ARRAYS) {
       this[name].copyWithin(0, gone, this.size);
     }
     this.size -= gone;
@@ -50,14 +57,12 @@ export class Events {
     }
     const oldest = this.sent[0] ?? 0;
     this.marks = this.marks.filter(mark => mark.timeNs >= oldest);
+    this.links = this.links.filter(link => link.timeNs >= oldest);
   }
 
-  kindOf(word) {
-    let index = this.kinds.indexOf(word);
-    if (index < 0) {
-      index = Math.min(254, this.kinds.push(word) - 1);
-    }
-    return index;
+  kindOf(word, words = this.kinds) {
+    const index = words.indexOf(word);
+    return index >= 0 ? index : Math.min(254, words.push(word) - 1);
   }
 
   take({ rows, words, next, first }) {
@@ -67,12 +72,14 @@ export class Events {
       const [type, timeNs] = row;
       switch (type) {
         case 0: this.send(row, words); break;
-        case 1: case 2: this.finish(row[2], timeNs, type); break;
-        case 3: this.marks.push({ timeNs, peer: row[2], what: 'published', text: row[4] }); break;
-        case 4: this.marks.push({ timeNs, peer: row[2], what: 'delivered', text: words[row[3]] }); break;
-        case 5: this.marks.push({ timeNs, peer: row[2], what: 'up', text: '' }); break;
+        case 1: this.finish(row[2], timeNs, type); break;
+        case 2: this.finish(row[2], timeNs, type, words[row[3]]); break;
+        case 3: this.marks.push({ timeNs, peer: row[2], what: 'published', text: row[4], item: words[row[3]] }); break;
+        case 4: this.marks.push({ timeNs, peer: row[2], what: 'delivered', text: '', item: words[row[3]] }); break;
+        case 5: this.marks.push({ timeNs, peer: row[2], what: 'up', text: '', id: row[3], address: row[4] }); break;
         case 6: this.marks.push({ timeNs, peer: row[2], what: 'down', text: '' }); break;
-        case 7: this.marks.push({ timeNs, peer: null, what: 'control', text: row[2] }); break;
+        case 8: this.marks.push({ timeNs, peer: null, what: 'control', text: row[2] }); break;
+        case 9: case 10: this.links.push({ timeNs, one: row[2], other: row[3], up: type === 9 }); break;
       }
     }
     if (this.marks.length > 60_000) {
@@ -80,7 +87,7 @@ export class Events {
     }
   }
 
-  send([, timeNs, message, from, to, word], words) {
+  send([, timeNs, message, from, to, word, bytes], words) {
     if (this.size >= MAX) {
       this.forget();
     }
@@ -94,14 +101,20 @@ export class Events {
     this.to[i] = to;
     this.kind[i] = this.kindOf(words[word]);
     this.state[i] = SENT;
+    this.bytes[i] = bytes;
     this.byMessage.set(message, i);
   }
 
-  finish(message, timeNs, state) {
+  finish(message, timeNs, state, reason = '') {
     const i = this.byMessage.get(message);
     if (i !== undefined) {
       this.end[i] = timeNs;
       this.state[i] = state;
+      if (state === LOST) {
+        this.why[i] = this.kindOf(reason, this.reasons);
+      } else {
+        this.took += (timeNs - this.sent[i] - this.took) / 64;
+      }
       this.longest = Math.max(this.longest, Math.min(timeNs - this.sent[i], 5e9));
       this.byMessage.delete(message);
     }

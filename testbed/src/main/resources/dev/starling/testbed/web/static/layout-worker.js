@@ -5,6 +5,8 @@ let simulation;
 let nodes = [];
 let byNumber = new Map();
 let running = false;
+let order = '';
+const gone = new Map(); // Where those were who are not there now: one may look back.
 
 function place(number, index, count, ring) {
   const radius = 12 * Math.sqrt(count) + 30;
@@ -18,13 +20,32 @@ function place(number, index, count, ring) {
   return { number, x: out * Math.cos(angle), y: out * Math.sin(angle) };
 }
 
-function graph({ numbers, links, ring, weak }) {
-  const before = byNumber;
+function graph({ numbers, links, round, weak, parts, dead = [] }) {
+  const ring = round !== null;
+  const now = ring ? 'ring' : '';
+  const before = now === order ? byNumber : new Map();
+  order = now;
+  const count = new Set(parts).size;
+  const apart = count > 1 ? 26 * Math.sqrt(numbers.length) + 90 : 0;
+  const partOf = new Map([...dead, ...numbers.map((number, index) => [number, parts[index]])]);
+  const middle = (Math.max(...parts) + Math.min(...parts)) / 2;
+  const wanted = number => (partOf.get(number) - middle) * apart;
+  byNumber.forEach((node, number) => gone.set(number, { number, x: node.x, y: node.y }));
   byNumber = new Map();
-  nodes = numbers.map((number, index) => before.get(number) ?? place(number, index, numbers.length, ring));
+  nodes = numbers.map((number, index) => before.get(number) || before.size && gone.get(number) || place(number, index, numbers.length, ring));
+  // The dead lie where they were, and nobody on top of them.
+  const lying = new Set(dead.map(([number]) => before.get(number) ?? gone.get(number)).filter(node => node));
+  nodes.push(...lying);
   nodes.forEach(node => byNumber.set(node.number, node));
-  const edges = links.filter(([one, other]) => byNumber.has(one) && byNumber.has(other))
+  const edges = links.filter(([one, other]) => byNumber.has(one) && byNumber.has(other) && partOf.get(one) === partOf.get(other))
     .map(([source, target]) => ({ source, target, weak: source < 0 || target < 0 }));
+  // A ring stands as a ring; whoever has no place in it is outside.
+  const turn = new Map((round ?? []).map((number, index) => [number, index]));
+  nodes.forEach(node => {
+    const spot = ring && node.number >= 0 ? place(node.number, turn.get(node.number), turn.size, true) : null;
+    node.fx = spot ? spot.x + wanted(node.number) : lying.has(node) ? node.x : null;
+    node.fy = spot ? spot.y : lying.has(node) ? node.y : null;
+  });
   const big = nodes.length > 2000;
   const dense = edges.length > 8 * nodes.length;
   simulation?.stop();
@@ -34,7 +55,7 @@ function graph({ numbers, links, ring, weak }) {
     .force('charge', d3.forceManyBody().strength(dense ? -160 : big ? -28 : -60).theta(big ? 1.3 : .9).distanceMax(big ? 400 : 1200))
     .force('link', d3.forceLink(edges).id(node => node.number).distance(dense ? 110 : big ? 22 : 38)
       .strength(link => link.weak ? weak : dense ? .6 / Math.sqrt(nodes.length) : .5))
-    .force('x', d3.forceX().strength(.03)).force('y', d3.forceY().strength(.03));
+    .force('x', d3.forceX(node => wanted(node.number)).strength(apart ? .25 : .03)).force('y', d3.forceY().strength(.03));
   simulation.alpha(before.size === 0 ? 1 : .4);
   if (!running) {
     running = true;

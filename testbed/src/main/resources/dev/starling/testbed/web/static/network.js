@@ -1,47 +1,41 @@
 // The network: links and peers on a canvas that is drawn when something has changed, messages on another that moves.
-import { store, onChange, changed, linkKey, health, nodeOf } from './store.js';
+import { store, onChange, changed, linkKey, health, nodeOf, nameOf } from './store.js';
 import { colour, kindColour } from './colours.js';
+import { look } from './api.js';
+import { hidden } from './kinds.js';
+import { way } from './spread.js';
+import { flightsAt } from './past.js';
+import { wordOf, colourOf } from './words.js';
 
 const $ = id => document.getElementById(id);
 const still = $('net-still');
 const moving = $('net-moving');
-const worker = new Worker('/layout-worker.js');
-const at = new Map(); // number → {x, y}
+const worker = new Worker(globalThis.starlingWorker ?? '/layout-worker.js');
+let at = new Map(); // number → {x, y}, as it is drawn
+let settled = at; // What the layout says, which the next picture shows.
 let view = d3.zoomIdentity;
 let dirty = true;
 let viewChanged = 0; // When the view last changed, or 0 when the picture has caught up with it.
 let drawnView = d3.zoomIdentity;
 let drawMs = 0;
 let graphDirty = true;
-let fitted = false;
+let fitted = false; // By hand: the view is the reader's from then on.
+let hotNow = true;
 let tree = null;
 let hovered = null;
 let flying = [];
 let shown = true;
 let size = { w: 0, h: 0, dpr: 1 };
+let drawnNs = -1;
+let graph = '';
+let order = ''; // What the layout was made for: a ring, halves, or neither.
+const ghosts = new Map(); // Where everybody was last: the dead are shown there.
+const landing = new Map(); // number → when the last dot comes there.
+const drawnAs = new Map();
+const calm = matchMedia('(prefers-reduced-motion: reduce)');
 
-const NAT = { '-': 'faint', public: 'good', UNRESTRICTED: 'good', STATIC: 'blue', EASY: 'warm', HARD: 'bad', UNREACHABLE: 'bad' };
-const HEALTH = { well: 'accent', behind: 'warm', cut: 'violet', isolated: 'bad', seed: 'blue' };
-const CUTS_MAX = 150; // A topology is made by cutting; more would hide it.
-const PARTS = ['accent', 'warm', 'violet', 'blue', 'bad', 'good'];
-
-function wordOf(node) {
-  switch ($('colour').value) {
-    case 'role': return node.role;
-    case 'nat': return node.nat;
-    case 'part': return 'part ' + (store.parts.get(node.number) ?? 0);
-    case 'degree': return node.links === 0 ? 'no link' : node.links < 3 ? '1–2 links' : node.links < 8 ? '3–7 links' : '8 links or more';
-    default: return health(node);
-  }
-}
-
-function colourOf(word) {
-  const degree = { 'no link': 'bad', '1–2 links': 'warm', '3–7 links': 'accent', '8 links or more': 'blue' };
-  const name = word.startsWith('part ') ? PARTS[Number(word.slice(5)) % PARTS.length]
-    : degree[word] ?? HEALTH[word] ?? { peer: 'accent' }[word]
-      ?? NAT[word] ?? Object.entries(NAT).find(([key]) => word.toUpperCase().includes(key))?.[1] ?? 'faint';
-  return colour(name);
-}
+const CUTS_MAX = 150;
+const FLIGHTS_MAX = 1500;
 
 const withSeeds = () => $('show-seeds').checked && store.peers.size <= 2000;
 
@@ -52,26 +46,38 @@ function nodes() {
 function sendGraph() {
   graphDirty = false;
   const links = [...store.links.values()];
+  const all = nodes();
+  const ring = /^(ring|line)$/.test(store.run.topology ?? '');
+  const parts = all.map(node => store.parts.get(node.number) ?? 0);
+  // The dead keep their place in a ring.
+  const round = [...new Set([...store.peers.keys(), ...store.dead.keys()])].filter(number => number >= 0).sort((a, b) => a - b);
+  const now = `${ring && round.length} ${store.parts.size ? parts : ''}`;
+  if (now !== order) {
+    order = now;
+    fitted = false;
+    hotNow = true;
+  }
+  const dead = [...store.dead.keys()].filter(number => isGhost(number) && (number >= 0 || withSeeds()));
   worker.postMessage({
-    numbers: nodes().map(node => node.number),
+    numbers: all.map(node => node.number), parts, round: ring ? round : null, dead: dead.map(number => [number, store.parts.get(number) ?? 0]),
     links: withSeeds() ? links.concat(store.seedLinks) : links,
-    ring: /^(ring|line)$/.test(store.run.topology ?? '') && store.links.size <= store.peers.size * 1.2,
     weak: 3 / Math.max(8, store.peers.size),
   });
 }
 
 worker.onmessage = event => {
   const { positions, hot } = event.data;
-  at.clear();
+  settled = new Map();
   for (let i = 0; i < positions.length; i += 3) {
-    at.set(positions[i], { x: positions[i + 1], y: positions[i + 2] });
+    const place = { x: positions[i + 1], y: positions[i + 2] };
+    settled.set(positions[i], place);
+    ghosts.set(positions[i], place);
   }
-  tree = null;
   dirty = true;
-  if (!fitted) {
+  if (!fitted && (hotNow || hot)) {
     fit(0);
-    fitted = !hot;
   }
+  hotNow = hot;
 };
 
 function resize() {
@@ -86,10 +92,14 @@ function resize() {
     canvas.height = Math.max(1, Math.round(box.height * dpr));
   }
   dirty = true;
+  if (!fitted) {
+    fit(0);
+  }
 }
 
 const zoom = d3.zoom().scaleExtent([.02, 12])
-  .filter(event => !event.shiftKey && event.type !== 'dblclick')
+  // One finger scrolls a narrow page, two move and zoom the picture.
+  .filter(event => !event.shiftKey && event.type !== 'dblclick' && !(event.touches?.length === 1 && innerWidth <= 860))
   .on('zoom', event => {
     view = event.transform;
     viewChanged = performance.now();
@@ -100,21 +110,24 @@ const zoom = d3.zoom().scaleExtent([.02, 12])
 d3.select(moving).call(zoom).on('dblclick.zoom', null);
 
 export function fit(duration = 250) {
-  if (!at.size || !size.w) {
+  if (!settled.size || !size.w) {
     return;
   }
-  const xs = [...at.values()].map(p => p.x);
-  const ys = [...at.values()].map(p => p.y);
+  const xs = [...settled.values()].map(p => p.x);
+  const ys = [...settled.values()].map(p => p.y);
   const [x0, x1] = d3.extent(xs);
   const [y0, y1] = d3.extent(ys);
-  const scale = Math.min(3, .9 * Math.min(size.w / (x1 - x0 + 40), size.h / (y1 - y0 + 40)));
+  const scale = Math.min(inHall() ? 9 : 4, .9 * Math.min(size.w / (x1 - x0 + 40), size.h / (y1 - y0 + 40)));
   const target = d3.zoomIdentity.translate(size.w / 2, size.h / 2).scale(scale).translate(-(x0 + x1) / 2, -(y0 + y1) / 2);
   const selection = d3.select(moving);
   (duration ? selection.transition().duration(duration) : selection).call(zoom.transform, target);
 }
 
+const inHall = () => document.body.classList.contains('hall');
+const letters = (size, weight = '') => `${weight} ${inHall() ? 1.8 * size : size}px system-ui, sans-serif`.trim();
+
 function radius() {
-  return Math.max(1.2, Math.min(11, (store.peers.size > 3000 ? 3 : store.peers.size > 400 ? 4.5 : store.peers.size > 60 ? 6.5 : 8) * Math.sqrt(view.k)));
+  return (inHall() ? 1.7 : 1) * Math.max(1.2, Math.min(11, (store.peers.size > 3000 ? 3 : store.peers.size > 400 ? 4.5 : store.peers.size > 60 ? 6.5 : 8) * Math.sqrt(view.k)));
 }
 
 function screen(number) {
@@ -156,11 +169,22 @@ function moveStill() {
 function drawStill() {
   dirty = false;
   viewChanged = 0;
+  drawnNs = store.timeNs;
+  if (at !== settled) {
+    // Rings, dots and the pointer keep to the peers as they are drawn.
+    at = settled;
+    tree = null;
+  }
   drawnView = view;
   still.style.transform = 'none';
-  const context = still.getContext('2d');
-  context.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
-  context.clearRect(0, 0, size.w, size.h);
+  paintStill(still.getContext('2d'), size.dpr);
+}
+
+function paintStill(context, dpr) {
+  context.setTransform(dpr, 0, 0, dpr, 0, 0);
+  if (context.canvas === still) {
+    context.clearRect(0, 0, size.w, size.h);
+  }
   const links = [...store.links.values()];
   const sparse = Math.min(1, 300 / Math.max(1, links.length));
   context.globalAlpha = .12 + .78 * sparse;
@@ -173,12 +197,59 @@ function drawStill() {
   context.globalAlpha = .9;
   strokeLinks(context, [...store.cutPairs].slice(0, CUTS_MAX).map(pair => pair.split(' ').map(Number)), colour('bad'), 1.6, [5, 5]);
   context.globalAlpha = 1;
+  drawWay(context);
+  drawGhosts(context);
   drawNodes(context);
+}
+
+/** The way that the followed message has taken so far. */
+function drawWay(context) {
+  const links = way();
+  if (links.length) {
+    context.globalAlpha = .7;
+    strokeLinks(context, links, colour('text'), 2.2);
+    context.globalAlpha = 1;
+  }
+}
+
+const isGhost = number => store.dead.has(number) && !store.peers.has(number);
+
+/** Whoever died stays to be seen, where he was. */
+function drawGhosts(context) {
+  const r = radius();
+  context.strokeStyle = context.fillStyle = colour('faint');
+  context.lineWidth = 1.4;
+  context.font = letters(11);
+  context.textAlign = 'center';
+  for (const [number, place] of ghosts) {
+    if (!isGhost(number)) {
+      continue;
+    }
+    const x = view.applyX(place.x);
+    const y = view.applyY(place.y);
+    context.beginPath();
+    context.moveTo(x - r * .7, y - r * .7); context.lineTo(x + r * .7, y + r * .7);
+    context.moveTo(x + r * .7, y - r * .7); context.lineTo(x - r * .7, y + r * .7);
+    context.stroke();
+    if (r > 5) {
+      context.fillText(`${number < 0 ? nameOf(number) : number} †`, x, y + r + (inHall() ? 20 : 12));
+    }
+  }
+}
+
+/** What a peer was before, while the dot of what has changed it is still on its way. */
+function drawnWord(node) {
+  const word = wordOf(node);
+  if (!store.past && landing.has(node.number) && drawnAs.has(node.number)) {
+    return drawnAs.get(node.number);
+  }
+  drawnAs.set(node.number, word);
+  return word;
 }
 
 function drawNodes(context) {
   const r = radius();
-  const groups = d3.group(nodes(), wordOf);
+  const groups = d3.group(nodes(), drawnWord);
   for (const [word, members] of groups) {
     context.fillStyle = colourOf(word);
     context.beginPath();
@@ -195,14 +266,14 @@ function drawNodes(context) {
     context.fillStyle = colour('text');
     context.strokeStyle = colour('ground');
     context.lineWidth = 3;
-    context.font = '11px system-ui, sans-serif';
+    context.font = letters(11);
     context.textAlign = 'center';
     for (const node of nodes()) {
       const p = screen(node.number);
       if (p) {
-        const label = node.role === 'seed' ? 'seed' : String(node.number);
-        context.strokeText(label, p.x, p.y + r + 12);
-        context.fillText(label, p.x, p.y + r + 12);
+        const label = node.number < 0 ? nameOf(node.number) : String(node.number);
+        context.strokeText(label, p.x, p.y + r + (inHall() ? 20 : 12));
+        context.fillText(label, p.x, p.y + r + (inHall() ? 20 : 12));
       }
     }
   }
@@ -224,7 +295,12 @@ function shape(context, p, r, role) {
 
 let legendText = '';
 function legend(groups) {
-  const words = [...groups].map(([word, members]) => [word, members.length]).sort();
+  const counts = new Map();
+  for (const [word, members] of groups) {
+    const name = /^hop ([89]|\d\d)/.test(word) ? 'hop 8 or more' : word; // They have one colour.
+    counts.set(name, (counts.get(name) ?? 0) + members.length);
+  }
+  const words = [...counts].sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }));
   const text = JSON.stringify([words, document.documentElement.dataset.theme]);
   if (text === legendText) {
     return;
@@ -239,7 +315,7 @@ function legend(groups) {
     Object.entries(word === 'seed' ? { d: 'M5 0 10 5 5 10 0 5Z' } : { cx: 5, cy: 5, r: 5 }).forEach(([k, v]) => mark.setAttribute(k, v));
     mark.setAttribute('fill', colourOf(word));
     svg.append(mark);
-    entry.append(svg, `${word} ${count}`);
+    entry.append(svg, `${word}: ${count}`);
     return entry;
   }));
 }
@@ -256,7 +332,7 @@ function ring(context, number, style, label) {
   context.stroke();
   if (label) {
     context.fillStyle = style;
-    context.font = 'bold 12px system-ui, sans-serif';
+    context.font = letters(12, 'bold');
     context.textAlign = 'center';
     context.fillText(label, p.x, p.y - radius() - 9);
   }
@@ -266,6 +342,13 @@ function drawMoving(now) {
   const context = moving.getContext('2d');
   context.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
   context.clearRect(0, 0, size.w, size.h);
+  paintMoving(context, now);
+}
+
+/** For a picture to keep. */
+export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { paintStill(context, dpr); paintMoving(context, performance.now()); } });
+
+function paintMoving(context, now) {
   if (hovered != null) {
     const near = [...store.links.values()].filter(([one, other]) => one === hovered || other === hovered);
     strokeLinks(context, near, colour('warm'), 1.8);
@@ -274,6 +357,11 @@ function drawMoving(now) {
   }
   ring(context, store.b, colour('violet'), 'B');
   ring(context, store.a, colour('warm'), 'A');
+  if (store.past) {
+    flying = [];
+    $('show-messages').checked && flightsAt(store.timeNs, FLIGHTS_MAX).forEach(flight => (flight.lost || !hidden(flight.kind)) && drawFlight(context, flight, flight.share));
+    return;
+  }
   flying = flying.filter(flight => now < flight.end);
   for (const flight of flying) {
     if (now >= flight.begin) {
@@ -325,12 +413,25 @@ function redraw(now) {
   }
 }
 
+/** Dots that have landed: their peers show what the message has made of them. */
+function land(now) {
+  for (const [number, end] of landing) {
+    if (end <= now) {
+      landing.delete(number);
+      drawnAs.delete(number); // Even if the next one is on its way already.
+      dirty = true;
+    }
+  }
+}
+
 function frame(now) {
   if (shown && !document.hidden) {
+    land(now);
     resize();
     if (graphDirty && store.peers.size) {
       sendGraph();
     }
+    dirty ||= store.past && drawnNs !== store.timeNs;
     redraw(performance.now());
     drawMoving(now);
   }
@@ -351,7 +452,7 @@ moving.addEventListener('pointermove', event => {
   hover.hidden = !node;
   if (node) {
     const [x, y] = d3.pointer(event, moving);
-    hover.textContent = `${node.role} ${node.number} · ${health(node)}\n${node.id}\n${node.address}\nNAT ${node.nat} · ${node.links} links · ${node.received} received · ${node.cached} cached`;
+    hover.textContent = `${nameOf(node.number)} · ${health(node)}\n${node.id}\n${node.address}\nNAT ${node.nat} · ${node.links} links · ${node.received} received · ${node.cached} cached`;
     hover.style.left = Math.max(0, Math.min(x + 14, size.w - 250)) + 'px';
     hover.style.top = Math.max(0, Math.min(y + 14, size.h - 90)) + 'px';
   }
@@ -370,6 +471,7 @@ export function select(number, asB = false) {
     store.b = number;
   } else {
     store.a = number;
+    look({ peer: number });
     changed('inspect');
   }
   changed('selection');
@@ -393,6 +495,8 @@ $('find').addEventListener('input', () => {
   const text = $('find').value.trim().toLowerCase();
   const found = text && [...store.peers.values()].find(peer => String(peer.number) === text)
     || text.length > 1 && [...store.peers.values()].find(peer => peer.id.startsWith(text) || peer.address.includes(text));
+  $('find').setCustomValidity(text && !found ? 'Nobody here has that number, id or address.' : '');
+  $('find').reportValidity();
   if (found) {
     select(found.number);
     const p = at.get(found.number);
@@ -401,23 +505,29 @@ $('find').addEventListener('input', () => {
     }
   }
 });
-$('colour').addEventListener('change', () => { dirty = true; });
+$('colour').addEventListener('change', () => { drawnAs.clear(); dirty = true; });
 $('show-seeds').addEventListener('change', () => { graphDirty = dirty = true; });
 $('fit').addEventListener('click', () => fit());
 
 function fly(messages) {
-  if (!shown || !$('show-messages').checked || document.hidden) {
+  if (!shown || !$('show-messages').checked || document.hidden || calm.matches) {
     return;
   }
   const now = performance.now();
   const speed = Number.isFinite(store.clock.speed) ? store.clock.speed : 50;
   for (const [from, to, kind, sentNs, endNs, lost] of messages) {
-    if (flying.length > 1500) {
+    if (flying.length > FLIGHTS_MAX) {
       return;
+    }
+    if (hidden(kind) && !lost) {
+      continue;
     }
     const length = Math.max(380, Math.min(1500, (endNs - sentNs) / 1e6 / speed));
     const begin = now + Math.random() * 100;
     flying.push({ from, to, kind, lost, begin, end: begin + length });
+    if (!lost && kind !== 'PING' && kind !== 'PONG' && !landing.has(to)) {
+      landing.set(to, begin + length);
+    }
   }
 }
 
@@ -431,18 +541,33 @@ onChange((what, messages) => {
   if (what.has('all')) {
     fitted = false;
     flying = [];
-    at.clear();
+    at = settled = new Map();
+    ghosts.clear();
+    landing.clear();
+    drawnAs.clear();
   }
-  if (what.has('nodes') || what.has('links') || what.has('all')) {
-    graphDirty = true;
+  if (what.has('nodes') || what.has('links') || what.has('all') || what.has('cut') || what.has('topology')) {
+    graphDirty ||= what.has('all') || isOther();
   }
-  if (what.has('peers') || what.has('cut') || what.has('links') || what.has('theme')) {
+  fly(messages);
+  if (['peers', 'nodes', 'cut', 'links', 'theme', 'spread', 'topology'].some(word => what.has(word))) {
     tree = null;
     dirty = true;
     alternative();
   }
-  fly(messages);
 });
+
+/** Whether the links are others than those of the layout: a time line that is dragged asks often. */
+function isOther() {
+  let sum = 0;
+  for (const [one, other] of store.links.values()) {
+    sum = (sum + (one + 7) * 40_503 * (other + 11)) % 1_000_000_007;
+  }
+  const now = `${sum} ${store.links.size} ${[...store.peers.keys()].join()} ${store.seeds.size} ${store.seedLinks.length} ${store.run.topology} ${store.cut}`;
+  const other = now !== graph;
+  graph = now;
+  return other;
+}
 
 /** Whether anybody looks. */
 export function visible(now) {
@@ -456,7 +581,7 @@ export function drawn() {
     nodes: nodes().filter(node => at.has(node.number)).map(node => node.number),
     links: [...store.links.keys()].filter(key => key.split(' ').every(number => at.has(Number(number)))),
     cut: [...store.cutPairs], flying: flying.length,
-    place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey,
+    place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey, ghosts: [...ghosts.keys()].filter(isGhost),
   };
 }
 

@@ -1,6 +1,6 @@
 // The panel of the chosen peer: state, tables, addresses, counters.
-import { store, onChange, health, nodeOf } from './store.js';
-import { get } from './api.js';
+import { store, onChange, health, nodeOf, seconds } from './store.js';
+import { get, isSaved } from './api.js';
 import { table, element } from './tables.js';
 import { select } from './network.js';
 
@@ -11,6 +11,15 @@ let last = 0;
 
 async function show() {
   const number = store.a;
+  if (store.past || isSaved) {
+    asked++;
+    before(number);
+    return;
+  }
+  if (store.dead.has(number)) {
+    died(number);
+    return;
+  }
   const request = ++asked;
   last = performance.now();
   try {
@@ -21,22 +30,43 @@ async function show() {
   } catch (problem) {
     if (request === asked && opened) {
       box.hidden = false;
-      box.replaceChildren(element('h3', 'Peer ' + number), element('p', problem.message, 'hint'));
+      box.replaceChildren(headed(number), element('p', problem.message, 'hint'));
     }
   }
 }
 
-function draw(peer) {
-  const open = box.querySelector('details')?.open ?? false;
-  const title = element('h3', 'Peer ' + peer.number);
+function headed(number) {
+  const title = element('h2', 'Peer ' + number);
   const close = element('button', '×');
   close.type = 'button';
   close.setAttribute('aria-label', 'Close');
   close.addEventListener('click', () => { opened = false; box.hidden = true; });
   title.append(close);
+  return title;
+}
+
+/** What it said and heard still stands in the space–time diagram. */
+function died(number) {
+  box.hidden = false;
+  box.replaceChildren(headed(number), element('p', store.dead.has(number) ? `Dead since ${seconds(store.dead.get(number))}. What it said before stands in the space–time diagram.` : 'Not there yet.', 'hint'));
+}
+
+/** What is known of a peer at an earlier time. */
+function before(number) {
+  const peer = store.peers.get(number);
+  if (!peer) {
+    died(number);
+    return;
+  }
+  draw({ ...peer, natType: peer.nat, neighbours: [...store.links.values()].filter(link => link.includes(number)).map(([one, other]) => one === number ? other : one).sort((a, b) => a - b), counters: {} });
+}
+
+function draw(peer) {
+  const open = box.querySelector('details')?.open ?? false;
+  const title = headed(peer.number);
   const facts = [
     ['State', health(nodeOf(peer.number) ?? peer)], ['Address', peer.address], ['NAT type', peer.natType],
-    ['Links', peer.neighbours.length], ['Items received', peer.received], ['Packets cached', peer.cached],
+    ['Links', peer.neighbours.length], ['Items received', peer.received], ...store.past || isSaved ? [] : [['Packets cached', peer.cached]],
   ];
   const neighbours = element('div', '', 'neighbours');
   for (const neighbour of peer.neighbours.slice(0, 200)) {
@@ -54,7 +84,7 @@ function draw(peer) {
   const state = table('', [['', row => row[0]], ['', row => row[1]]], facts);
   state.tHead.remove();
   box.replaceChildren(title, element('p', peer.id, 'id'), state,
-    element('p', 'Linked to', 'hint'), neighbours, counters);
+    element('p', 'Linked to', 'hint'), neighbours, ...store.past || isSaved ? [] : [counters]);
   box.hidden = false;
 }
 
@@ -65,7 +95,7 @@ onChange(what => {
   } else if (what.has('all')) {
     opened = false;
     box.hidden = true;
-  } else if (opened && what.has('peers') && performance.now() - last > 1000) {
+  } else if (opened && !store.ended && (what.has('peers') || what.has('nodes')) && performance.now() - last > 1000) {
     show();
   }
 });

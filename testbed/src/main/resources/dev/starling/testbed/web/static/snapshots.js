@@ -11,6 +11,10 @@ let shown = false;
 /** The snapshots that there are, newest first. */
 export async function load() {
   snapshots = (await get('/api/snapshots')).snapshots;
+  snapshots.forEach(snapshot => {
+    snapshot.processes.sort((one, other) => one[0] - other[0]);
+    snapshot.channels.sort((one, other) => one[0] - other[0] || one[1] - other[1]);
+  });
   return snapshots;
 }
 
@@ -44,10 +48,10 @@ function detail() {
   const box = $('sn-detail');
   const snapshot = snapshots.find(each => each.id === chosen);
   if (!snapshot) {
-    const known = store.forms.some(form => form.startsWith('snapshot'));
-    box.replaceChildren(element('p', known
+    const why = store.run.whyNoSnapshot;
+    box.replaceChildren(element('p', !why
       ? 'No snapshot has been taken yet. Take one: it records the state of every peer and of every channel between them, while messages go on, and checks that nothing was counted twice or lost.'
-      : 'This testbed takes no snapshots. The space–time diagram can still show a cut that you draw.', 'empty'));
+      : `${why}. The space–time diagram can still show a cut that you draw.`, 'empty'));
     return;
   }
   const verdicts = element('div', '', 'verdicts');
@@ -57,18 +61,18 @@ function detail() {
     verdict(snapshot.conserved, `conserved: ${snapshot.found} of ${snapshot.expected}`, `not conserved: ${snapshot.found} instead of ${snapshot.expected}`));
   const late = snapshot.processes.filter(process => process[4]).map(process => process[0]);
   const parts = [
-    element('h3', `Snapshot ${snapshot.id}, begun by peer ${snapshot.initiator}, took ${millis((snapshot.endNs - snapshot.startNs) / 1e6)}`), verdicts,
+    element('h2', `Snapshot ${snapshot.id}, begun by peer ${snapshot.initiator}, took ${millis((snapshot.endNs - snapshot.startNs) / 1e6)}`), verdicts,
     element('p', late.length ? `Late: ${late.length === 1 ? 'peer' : 'peers'} ${late.join(', ')}` : 'Nobody was late.'),
   ];
   if (snapshot.missing.length) {
-    parts.push(element('h3', 'Missing'), table('', [['who and why', text => text]], snapshot.missing));
+    parts.push(element('h2', 'Missing'), table('', [['who and why', text => text]], snapshot.missing));
   }
   const states = snapshot.processes.reduce((sum, process) => sum + process[3], 0);
   const moving = snapshot.channels.reduce((sum, channel) => sum + channel[3], 0);
   parts.push(
     element('p', `${states} held by peers and ${moving} on the way make ${states + moving}.`),
     table('States of the peers', [
-      ['peer', row => row[0], true], ['recorded at', row => seconds(row[1]), true], ['state', row => row[2]], ['holds', row => row[3], true], ['', row => row[4] ? 'late' : '']], snapshot.processes),
+      ['peer', row => row[0], true], ['recorded at', row => seconds(row[1]), true], ['holds tokens', row => row[3], true], ['late', row => row[4] ? 'late' : '']], snapshot.processes),
     table('Channels with something on the way', [
       ['from', row => row[0], true], ['to', row => row[1], true], ['messages', row => row[2], true], ['carry', row => row[3], true]],
     snapshot.channels.filter(row => row[2] > 0)));

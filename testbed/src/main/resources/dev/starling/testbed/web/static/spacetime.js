@@ -1,27 +1,28 @@
 // The space–time diagram: time to the right, a line for each peer, an arrow for each message, and cuts across.
-import { store, onChange, seconds, millis } from './store.js';
-import { get } from './api.js';
+import { store, live, onChange, seconds, millis, nameOf } from './store.js';
+import { hidden } from './kinds.js';
 import { colour, kindColour } from './colours.js';
-import { Events, SENT, RECEIVED, LOST } from './events.js';
+import { SENT, RECEIVED, LOST } from './events.js';
+import { events, read } from './log.js';
+import { hops } from './spread.js';
 import { table, whileOpen } from './tables.js';
+import { select } from './network.js';
+import { inRows } from './picture.js';
 import { load as loadSnapshots, latest } from './snapshots.js';
 
 const $ = id => document.getElementById(id);
 const canvas = $('st-canvas');
-const LEFT = 62, TOP = 26, WINDOW = 200_000, HASTY = 6_000;
-const events = new Events();
-let shown = false;
-let loading = false;
+const LEFT = 62, TOP = 26, HASTY = 6_000;
+let shown = false, loading = false;
 let t0 = 0, t1 = 2e9, row0 = 0, rowHeight = 22;
 let lanes = [];
 let laneOf = new Map();
 let size = { w: 0, h: 0 };
-let dirty = true;
-let hastyUntil = 0;
+let dirty = true, hastyUntil = 0;
 let own = null; // A cut of one's own: peer → time.
-let inconsistent = 0;
-let drawnCount = 0;
+let inconsistent = 0, backwards = 0, drawnCount = 0;
 let dragging = null;
+let drawnNs = -1;
 
 async function loadMore() {
   if (!shown || loading) {
@@ -29,24 +30,9 @@ async function loadMore() {
   }
   loading = true;
   try {
-    const generation = store.generation;
-    for (let first = true, more = true; more; first = false) {
-      const from = events.next >= 0 ? events.next : 0;
-      const part = await get(`/api/history?from=${from}&most=20000`);
-      if (generation !== store.generation) {
-        break;
-      }
-      if (events.next < 0 && part.count - part.first > WINDOW) {
-        events.next = part.count - WINDOW;
-        continue;
-      }
-      events.take(part);
-      more = part.next < part.count && (part.rows.length === 20_000 || first);
-      dirty = true;
-      if (part.rows.length < 20_000) {
-        more = false;
-      }
-    }
+    const before = events.next;
+    await read();
+    dirty ||= events.next !== before;
     offerKinds();
   } catch (problem) {
     $('st-status').textContent = problem.message;
@@ -71,8 +57,9 @@ function offerCuts() {
 }
 
 function makeLanes() {
-  const numbers = [...store.peers.keys()].sort((a, b) => a - b);
-  lanes = [...[...store.seeds.keys()].sort((a, b) => b - a), ...numbers];
+  // Whoever died keeps his line: what came before is what one wants to see.
+  const numbers = [...new Set([...live.seeds.keys(), ...live.peers.keys(), ...live.dead.keys()])];
+  lanes = [...numbers.filter(number => number < 0).sort((a, b) => b - a), ...numbers.filter(number => number >= 0).sort((a, b) => a - b)];
   laneOf = new Map(lanes.map((number, index) => [number, index]));
   rowHeight = Math.max(1.2, Math.min(56, (size.h - TOP - 6) / Math.max(1, lanes.length)));
   if (rowHeight < 4) {
@@ -85,19 +72,26 @@ const x = timeNs => LEFT + (timeNs - t0) / (t1 - t0) * (size.w - LEFT - 10);
 const timeAt = px => t0 + (px - LEFT) / (size.w - LEFT - 10) * (t1 - t0);
 const y = lane => TOP + (lane - row0 + .5) * rowHeight;
 
+const chosenSnapshot = () => latest().find(each => 's' + each.id === $('st-cut').value);
+
 /** Where the chosen cut crosses each line, or null. */
 function cut() {
-  const choice = $('st-cut').value;
-  if (choice === 'own') {
+  if ($('st-cut').value === 'own') {
     own ??= { base: (t0 + t1) / 2, at: new Map() };
     return number => own.at.get(number) ?? own.base;
   }
-  const snapshot = latest().find(each => 's' + each.id === choice);
+  const snapshot = chosenSnapshot();
   if (!snapshot) {
     return null;
   }
   const times = new Map(snapshot.processes.map(([peer, cutNs]) => [peer, cutNs]));
   return number => times.get(number);
+}
+
+/** One's own cut is to cross the line of a peer at that time. */
+function bend(number, timeNs) {
+  own.at.set(number, timeNs);
+  dirty = true;
 }
 
 function resize() {
@@ -118,6 +112,14 @@ function draw() {
   const context = canvas.getContext('2d');
   context.setTransform(dpr, 0, 0, dpr, 0, 0);
   context.clearRect(0, 0, size.w, size.h);
+  paint(context);
+  dirty = performance.now() < hastyUntil;
+}
+
+/** For a picture to keep. */
+export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { context.setTransform(dpr, 0, 0, dpr, 0, 0); paint(context); } });
+
+function paint(context) {
   drawAxes(context);
   context.save();
   context.beginPath();
@@ -125,16 +127,16 @@ function draw() {
   context.clip();
   const crossing = cut();
   drawMessages(context, crossing);
+  drawChosen(context);
   drawMarks(context);
   if (crossing) {
     drawCut(context, crossing);
   }
   context.restore();
-  dirty = performance.now() < hastyUntil;
 }
 
 function drawAxes(context) {
-  context.font = '11px system-ui, sans-serif';
+  context.font = `${document.body.classList.contains('hall') ? 15 : 11}px system-ui, sans-serif`;
   context.textAlign = 'center';
   context.fillStyle = colour('dim');
   context.strokeStyle = colour('line');
@@ -159,18 +161,22 @@ function drawAxes(context) {
     if (py < TOP - 2 || py > size.h + 4) {
       return;
     }
+    const end = store.dead.has(number) ? Math.max(LEFT, Math.min(size.w, x(store.dead.get(number)))) : size.w;
     context.moveTo(LEFT, py);
-    context.lineTo(size.w, py);
+    context.lineTo(end, py);
     if (lane % every === 0) {
       context.globalAlpha = 1;
       context.fillStyle = number === store.a ? colour('warm') : colour('dim');
-      context.fillText(number < 0 ? 'seed ' + -number : 'peer ' + number, LEFT - 8, py + 4);
+      context.fillText(nameOf(number) + (store.dead.has(number) ? ' †' : ''), LEFT - 8, py + 4);
       context.globalAlpha = .5;
     }
   });
   context.stroke();
   context.globalAlpha = 1;
 }
+
+/** Whether a message is of a kind that is shown; what was lost always is. */
+const wanted = (i, only) => only >= 0 ? events.kind[i] === only : !hidden(events.kinds[events.kind[i]]) || events.state[i] === LOST;
 
 function drawMessages(context, crossing) {
   const begin = events.at(t0 - events.longest - 1);
@@ -182,15 +188,21 @@ function drawMessages(context, crossing) {
   const byKind = new Map();
   const lost = [];
   inconsistent = 0;
+  backwards = 0;
   drawnCount = 0;
+  // A snapshot speaks of payments, which arrive in order, and not of each message.
+  const judged = $('st-cut').value === 'own';
   for (let i = begin; i < end; i++) {
-    if (only >= 0 && events.kind[i] !== only) {
+    if (!wanted(i, only)) {
       continue;
     }
     if (crossing && events.state[i] === RECEIVED && events.end[i] < crossing(events.to[i]) && events.sent[i] > crossing(events.from[i])) {
-      red.push(i);
-      inconsistent++;
-      continue;
+      if (judged) {
+        red.push(i);
+        inconsistent++;
+        continue;
+      }
+      backwards++;
     }
     if (stride > 1 && i % stride !== 0) {
       continue;
@@ -210,7 +222,7 @@ function drawMessages(context, crossing) {
   strokeArrows(context, lost, colour('bad'), heads, 1, [3, 3]);
   context.globalAlpha = 1;
   strokeArrows(context, red, colour('bad'), true, 2.4);
-  status(end - begin, stride, crossing);
+  status(stride, crossing);
 }
 
 function strokeArrows(context, list, style, heads, width, dash = []) {
@@ -267,30 +279,54 @@ function strokeArrows(context, list, style, heads, width, dash = []) {
 
 function drawMarks(context) {
   const colours = { published: 'warm', delivered: 'good', up: 'blue', down: 'bad' };
-  let controls = 0;
+  const r = Math.min(4, Math.max(1.5, rowHeight / 4));
+  const write = inRows(4);
   for (const mark of events.marks) {
     if (mark.timeNs < t0 || mark.timeNs > t1) {
       continue;
     }
     const px = x(mark.timeNs);
     if (mark.what === 'control') {
-      if (controls++ < 60) {
-        context.fillStyle = colour('warm');
-        context.globalAlpha = .7;
-        context.fillRect(px, TOP - 4, 1, size.h);
-        context.textAlign = 'left';
-        context.fillText(mark.text.slice(0, 24), px + 4, TOP + 6 + controls % 4 * 12);
-        context.globalAlpha = 1;
-      }
+      context.fillStyle = colour('warm');
+      context.globalAlpha = .7;
+      context.fillRect(px, TOP - 4, 1, size.h);
+      write(context, mark.text.slice(0, 24), px + 4, TOP + 6);
+      context.globalAlpha = 1;
       continue;
     }
     const lane = laneOf.get(mark.peer);
     if (lane !== undefined) {
-      context.fillStyle = colour(colours[mark.what]);
+      context.fillStyle = context.strokeStyle = colour(colours[mark.what]);
       context.beginPath();
-      context.arc(px, y(lane), Math.min(4, Math.max(1.5, rowHeight / 4)), 0, 2 * Math.PI);
+      if (mark.what === 'down') {
+        const py = y(lane);
+        context.moveTo(px - 1.6 * r, py - 1.6 * r); context.lineTo(px + 1.6 * r, py + 1.6 * r);
+        context.moveTo(px + 1.6 * r, py - 1.6 * r); context.lineTo(px - 1.6 * r, py + 1.6 * r);
+        context.lineWidth = 2;
+        context.stroke();
+        continue;
+      }
+      context.arc(px, y(lane), r, 0, 2 * Math.PI);
       context.fill();
     }
+  }
+}
+
+/** The way of the chosen message, and the time that the time line shows. */
+function drawChosen(context) {
+  context.strokeStyle = colour('text');
+  context.lineWidth = 2.4;
+  context.beginPath();
+  for (const { from, to, sentNs, atNs } of hops()) {
+    if (laneOf.has(from) && laneOf.has(to) && atNs >= t0 && sentNs <= t1) {
+      context.moveTo(x(sentNs), y(laneOf.get(from)));
+      context.lineTo(x(atNs), y(laneOf.get(to)));
+    }
+  }
+  context.stroke();
+  if (store.past) {
+    context.fillStyle = colour('warm');
+    context.fillRect(x(store.timeNs) - 1, 0, 2, size.h);
   }
 }
 
@@ -304,18 +340,31 @@ function drawCut(context, crossing) {
     if (time === undefined) {
       return;
     }
-    const px = x(time);
-    context[begun ? 'lineTo' : 'moveTo'](px, y(lane));
+    context[begun ? 'lineTo' : 'moveTo'](x(time), y(lane));
     begun = true;
   });
   context.stroke();
 }
 
-function status(visible, stride, crossing) {
-  const verdict = !crossing ? '' : inconsistent ? ` · the cut is inconsistent: ${inconsistent} red` : ' · the cut is consistent';
-  $('st-status').textContent = `${visible.toLocaleString('en')} of ${events.size.toLocaleString('en')} messages`
-    + (stride > 1 ? `, every ${stride}th while moving` : '') + verdict;
-  $('st-alt').textContent = `Space–time diagram of ${lanes.length} peers from ${seconds(t0)} to ${seconds(t1)}: ${visible} messages${verdict}.`;
+function verdict(crossing) {
+  const snapshot = chosenSnapshot();
+  if (!crossing) {
+    return '';
+  }
+  if (snapshot) {
+    return ` · the snapshot is ${snapshot.consistent ? 'consistent' : 'inconsistent'}: it speaks of payments, which come in order`
+      + (backwards ? `; ${backwards} messages of other talk cross it the other way` : '');
+  }
+  return inconsistent ? ` · the cut is inconsistent: ${inconsistent} red` : ' · the cut is consistent';
+}
+
+function status(stride, crossing) {
+  const text = verdict(crossing);
+  const shownNow = drawnCount.toLocaleString('en');
+  const gone = events.dropped + Math.max(0, events.first ?? 0) > 0 ? ' that are still remembered' : '';
+  $('st-status').textContent = `${shownNow} of ${events.size.toLocaleString('en')} messages${gone}`
+    + (stride > 1 ? `, every ${stride}th while moving` : '') + text;
+  $('st-alt').textContent = `Space–time diagram of ${lanes.length} peers from ${seconds(t0)} to ${seconds(t1)}: ${shownNow} messages${text}.`;
 }
 
 function hasty() {
@@ -377,9 +426,10 @@ canvas.addEventListener('pointerup', event => {
   if (dragging && !dragging.moved && $('st-cut').value === 'own') {
     const lane = Math.floor((event.offsetY - TOP) / rowHeight + row0);
     if (lanes[lane] !== undefined) {
-      own.at.set(lanes[lane], timeAt(event.offsetX));
-      dirty = true;
+      bend(lanes[lane], timeAt(event.offsetX));
     }
+  } else if (dragging && !dragging.moved) {
+    pick(event);
   }
   dragging = null;
 });
@@ -388,6 +438,7 @@ canvas.addEventListener('keydown', event => {
   const keys = {
     ArrowLeft: () => pan(-.15, 0), ArrowRight: () => pan(.15, 0), ArrowUp: () => pan(0, -3), ArrowDown: () => pan(0, 3),
     '+': () => zoomBy(.7), '=': () => zoomBy(.7), '-': () => zoomBy(1.4), 0: all,
+    ...$('st-cut').value === 'own' && own ? { Enter: () => bend(store.a, (t0 + t1) / 2) } : {},
   };
   if (keys[event.key]) {
     event.preventDefault();
@@ -397,9 +448,21 @@ canvas.addEventListener('keydown', event => {
   }
 });
 
-/** The message nearest to the pointer. */
-function hover(event) {
-  const box = $('st-hover');
+/** A click chooses the two peers of an arrow, or the one of a line. */
+function pick(event) {
+  const message = nearest(event);
+  const line = lanes[Math.floor((event.offsetY - TOP) / rowHeight + row0)];
+  const [from, to] = message >= 0 ? [events.from[message], events.to[message]] : [line, store.b];
+  if (from >= 0) {
+    select(from);
+    if (to >= 0 && to !== from) {
+      select(to, true);
+    }
+  }
+}
+
+/** The message nearest to the pointer, or −1. */
+function nearest(event) {
   let best = -1;
   let distance = 7;
   const begin = events.at(t0 - events.longest - 1);
@@ -416,9 +479,15 @@ function hover(event) {
       best = i;
     }
   }
+  return best;
+}
+
+function hover(event) {
+  const box = $('st-hover');
+  const best = nearest(event);
   box.hidden = best < 0;
   if (best >= 0) {
-    box.textContent = `${events.kinds[events.kind[best]]}: ${events.from[best]} → ${events.to[best]}\nsent ${seconds(events.sent[best])}\n`
+    box.textContent = `${events.kinds[events.kind[best]]}: ${nameOf(events.from[best])} → ${nameOf(events.to[best])}\nsent ${seconds(events.sent[best])}\n`
       + (events.state[best] === LOST ? 'lost' : 'received after ' + millis((events.end[best] - events.sent[best]) / 1e6));
     box.style.left = Math.min(event.offsetX + 14, size.w - 200) + 'px';
     box.style.top = Math.min(event.offsetY + 14, size.h - 70) + 'px';
@@ -445,7 +514,7 @@ $('st-out').addEventListener('click', () => { stopFollowing(); zoomBy(1.6); });
 $('st-kind').addEventListener('change', () => { dirty = true; });
 $('st-cut').addEventListener('change', () => {
   own = null;
-  const snapshot = latest().find(each => 's' + each.id === $('st-cut').value);
+  const snapshot = chosenSnapshot();
   if ($('st-cut').value) {
     stopFollowing();
   }
@@ -461,22 +530,27 @@ $('st-cut').addEventListener('change', () => {
 const fillTable = whileOpen($('st-table'), () => {
   const begin = events.at(t0);
   const end = events.at(t1);
-  const rows = d3.range(begin, Math.min(end, begin + 301));
+  const only = events.kinds.indexOf($('st-kind').value);
+  const rows = d3.range(begin, end).filter(i => wanted(i, only));
   return table('Messages in view', [
-    ['sent', i => seconds(events.sent[i]), true], ['kind', i => events.kinds[events.kind[i]]], ['from', i => events.from[i], true], ['to', i => events.to[i], true],
+    ['sent', i => seconds(events.sent[i]), true], ['kind', i => events.kinds[events.kind[i]]], ['from', i => nameOf(events.from[i])], ['to', i => nameOf(events.to[i])],
     ['', i => ['on its way', 'received', 'lost'][events.state[i]]], ['after', i => events.state[i] === SENT ? '' : millis((events.end[i] - events.sent[i]) / 1e6), true]], rows);
 });
 
 function frame() {
   if (shown) {
-    if ($('st-follow').checked && !store.clock.paused && store.timeNs > 0) {
+    if (drawnNs !== store.timeNs && store.past) {
+      dirty = true;
+    }
+    if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused) && store.timeNs > 0) {
       const width = t1 - t0;
-      t1 = store.timeNs;
+      t1 = store.past ? store.timeNs + .4 * width : store.timeNs;
       t0 = t1 - width;
       dirty = true;
     }
     resize();
     if (dirty) {
+      drawnNs = store.timeNs;
       draw();
     }
   }
@@ -486,7 +560,6 @@ function frame() {
 let last = 0;
 onChange(what => {
   if (what.has('all')) {
-    events.clear();
     own = null;
     t0 = Math.max(0, store.timeNs - 2e9);
     t1 = store.timeNs;
@@ -495,7 +568,7 @@ onChange(what => {
   if (what.has('nodes') || what.has('all')) {
     makeLanes();
   }
-  if (what.has('theme') || what.has('selection') || what.has('cut')) {
+  if (what.has('theme') || what.has('selection') || what.has('cut') || what.has('kinds') || what.has('spread') || what.has('past')) {
     dirty = true;
   }
   if (shown && performance.now() - last > 450) {
@@ -516,7 +589,7 @@ export function visible(now) {
 
 /** What is drawn, for tests. */
 export function drawn() {
-  return { messages: events.size, arrows: drawnCount, inconsistent, lanes: lanes.length, kinds: [...events.kinds], from: t0, to: t1,
+  return { messages: events.size, arrows: drawnCount, inconsistent, lanes: lanes.length, bent: own ? [...own.at.keys()] : [], kinds: [...events.kinds], from: t0, to: t1,
     point: (number, timeNs) => ({ x: x(timeNs), y: y(laneOf.get(number)) }),
     message: i => ({ from: events.from[i], to: events.to[i], sent: events.sent[i], end: events.end[i], state: events.state[i] }) };
 }

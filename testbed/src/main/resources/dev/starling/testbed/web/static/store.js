@@ -2,12 +2,19 @@
 
 const listeners = [];
 
-export const store = {
-  run: {}, forms: [], clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, generation: -1,
+const CONTROLS_MAX = 400;
+
+/** What there is now. */
+export const live = {
+  run: {}, forms: [], clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
   peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], cut: [], parts: new Map(), cutPairs: new Set(),
-  traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], missed: 0,
-  a: 0, b: 1,
+  traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], missed: 0, next: 0,
+  conditions: { topology: '', loss: 0 }, missing: new Map(), dead: new Map(),
+  former: new Map(), firstTopology: '', controls: [],
 };
+
+/** What is shown: the same, or what there was at an earlier time; and what the reader has chosen. */
+export const store = { ...live, past: false, ended: false, a: 0, b: 1, message: null };
 
 export const linkKey = (one, other) => one < other ? `${one} ${other}` : `${other} ${one}`;
 
@@ -24,116 +31,182 @@ export function changed(...what) {
 export function take(event) {
   const what = new Set(['time']);
   if (event.type === 'all') {
-    store.peers.clear();
-    store.links.clear();
-    store.items.clear();
-    store.seeds.clear();
-    store.series.length = 0;
-    store.run = event.run;
-    store.forms = event.forms;
-    store.generation = event.generation;
+    live.peers.clear();
+    live.links.clear();
+    live.items.clear();
+    live.seeds.clear();
+    live.series.length = 0;
+    live.former.clear();
+    live.controls = [];
+    live.run = event.run;
+    live.firstTopology = event.run.topology;
+    store.past = false;
+    live.forms = event.forms;
+    live.generation = event.generation;
     ['all', 'peers', 'links', 'items'].forEach(word => what.add(word));
   }
-  store.timeNs = event.timeNs;
-  store.clock = event.clock;
-  store.clock.speed ??= Infinity;
-  store.missed = event.missed;
+  live.timeNs = event.timeNs;
+  live.clock = event.clock;
+  live.clock.speed ??= Infinity;
+  live.missed = event.missed;
+  live.next = event.next;
+  live.sinceNs = event.sinceNs;
+  takeControls(event);
+  takeConditions(event, what);
   takePeers(event, what);
   takeLinks(event, what);
   takeCut(event, what);
   for (const row of event.items ?? []) {
-    const [id, from, text, publishedNs, delivered, of, p50, p95, max] = row;
-    store.items.delete(id);
-    store.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max });
+    const [id, from, text, publishedNs, delivered, of, p50, p95, max, later] = row;
+    if (!live.items.has(id)) {
+      what.add('published');
+    }
+    live.items.delete(id);
+    live.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max, later });
     what.add('items');
   }
-  while (store.items.size > 64) {
-    store.items.delete(store.items.keys().next().value);
+  while (live.items.size > 64) {
+    live.items.delete(live.items.keys().next().value);
   }
   takeTotals(event, what);
-  listeners.forEach(listener => listener(what, event.messages ?? [], event.obeyed ?? []));
+  if (store.past) {
+    listeners.forEach(listener => listener(new Set(['live']), [], event.obeyed ?? [], event));
+    return;
+  }
+  Object.assign(store, live);
+  listeners.forEach(listener => listener(what, event.messages ?? [], event.obeyed ?? [], event));
+}
+
+/** Whoever changed it, here or in the terminal, the page says what applies now. */
+function takeConditions(event, what) {
+  const topology = event.conditions?.topology;
+  live.conditions = event.conditions ?? live.conditions;
+  if (topology && topology !== live.run.topology) {
+    live.run.topology = topology;
+    what.add('topology');
+  }
 }
 
 function takePeers(event, what) {
   for (const [number, id, address, nat, links, received, cached] of event.peers ?? []) {
-    const known = store.peers.get(number);
+    const known = live.peers.get(number);
     if (!known) {
       what.add('nodes');
     }
-    store.peers.set(number, Object.assign(known ?? { number, role: 'peer' }, { id, address, nat, links, received, cached }));
+    live.peers.set(number, Object.assign(known ?? { number, role: 'peer' }, { id, address, nat, links, received, cached }));
     what.add('peers');
   }
   for (const number of event.gone ?? []) {
-    store.peers.delete(number);
+    live.former.set(number, live.peers.get(number));
+    live.peers.delete(number);
     what.add('nodes').add('peers');
   }
 }
 
 function takeLinks(event, what) {
   for (const [one, other] of event.links ?? []) {
-    store.links.set(linkKey(one, other), [one, other]);
+    live.links.set(linkKey(one, other), [one, other]);
     what.add('links');
   }
   for (const [one, other] of event.unlinked ?? []) {
-    store.links.delete(linkKey(one, other));
+    live.links.delete(linkKey(one, other));
     what.add('links');
   }
+}
+
+/** What was asked for, with the time at which it began; a refusal takes it back. */
+function takeControls(event) {
+  for (const [timeNs, command, ok] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
+    if (ok === undefined) {
+      if (!live.controls.some(each => each.timeNs === timeNs && each.command === command)) {
+        live.controls.push({ timeNs, command, ok: true });
+      }
+    } else if (!ok) {
+      const asked = live.controls.findLast(each => each.command === command);
+      if (asked) {
+        asked.ok = false;
+      }
+    }
+  }
+  live.controls.splice(0, live.controls.length - CONTROLS_MAX);
 }
 
 function takeCut(event, what) {
   if (!event.cut) {
     return;
   }
-  store.cut = event.cut;
-  store.parts = new Map();
-  store.cutPairs = new Set();
-  for (const line of event.cut) {
+  Object.assign(live, { cut: event.cut, ...readCut(event.cut) });
+  what.add('cut');
+}
+
+/** Lines such as {@code cut 1 2} and {@code partition 0-4 | 5-9}, as pairs and as the part of each peer. */
+export function readCut(lines) {
+  const parts = new Map();
+  const cutPairs = new Set();
+  for (const line of lines) {
     if (line.startsWith('cut ')) {
       const [, one, other] = line.split(' ').map(Number);
-      store.cutPairs.add(linkKey(one, other));
+      cutPairs.add(linkKey(one, other));
     } else if (line.startsWith('partition ')) {
       line.slice(10).split('|').forEach((part, index) => {
         for (const range of part.trim().split(/[ ,]+/)) {
           const [low, high] = range.split('-').map(Number);
           for (let peer = low; peer <= (high ?? low); peer++) {
-            store.parts.set(peer, index + 1);
+            parts.set(peer, index + 1);
           }
         }
       });
     }
   }
-  what.add('cut');
+  return { parts, cutPairs };
 }
 
 function takeTotals(event, what) {
   if (event.summary) {
-    store.summary = event.summary;
-    store.drops = event.drops;
+    live.summary = event.summary;
+    live.drops = event.drops;
   }
   if (event.traffic) {
-    store.traffic = event.traffic.map(([kind, sent, received, lost, bytes]) => ({ kind, sent, received, lost, bytes }));
-    store.lost = event.lost;
-    store.series.push({
+    live.traffic = event.traffic.map(([kind, sent, received, lost, bytes]) => ({ kind, sent, received, lost, bytes }));
+    live.lost = event.lost;
+    live.series.push({
       timeNs: event.timeNs,
       wallMs: performance.now(),
-      sent: Object.fromEntries(store.traffic.map(each => [each.kind, each.sent])),
+      sent: Object.fromEntries(live.traffic.map(each => [each.kind, each.sent])),
     });
-    if (store.series.length > 1200) {
-      store.series.splice(0, store.series.length - 1200);
+    if (live.series.length > 1200) {
+      live.series.splice(0, live.series.length - 1200);
     }
     what.add('totals');
   }
   const seeds = event.seeds ?? [];
-  if (seeds.length !== store.seeds.size) {
-    store.seeds = new Map(seeds.map(([number, id, address]) =>
-      [number, { number, id, address, role: 'seed', nat: 'public', links: 0, received: 0, cached: 0 }]));
+  if (seeds.length !== live.seeds.size) {
     what.add('nodes');
   }
+  live.seeds = new Map(seeds.map(([number, id, address, links]) =>
+    [number, { number, id, address, role: 'seed', nat: 'public', links, received: 0, cached: 0 }]));
+  takeMissing(event, what);
   const seedLinks = event.seedLinks ?? [];
-  if (seedLinks.length !== store.seedLinks.length) {
-    store.seedLinks = seedLinks;
+  if (String(seedLinks) !== String(live.seedLinks)) {
+    live.seedLinks = seedLinks;
     what.add('links');
   }
+}
+
+function takeMissing(event, what) {
+  const pairs = event.missing ?? [];
+  if (pairs.length || live.missing.size) {
+    what.add('peers');
+  }
+  live.missing.clear();
+  for (let i = 0; i < pairs.length; i += 2) {
+    live.missing.set(pairs[i], pairs[i + 1]);
+  }
+  const dead = event.dead ?? [];
+  if (dead.length !== live.dead.size) {
+    what.add('nodes');
+  }
+  live.dead = new Map(dead);
 }
 
 /** How a peer fares: the words of the legend. */
@@ -144,19 +217,10 @@ export function health(peer) {
   if (peer.links === 0) {
     return 'isolated';
   }
-  const best = store.summary.published ?? 0;
-  if (store.parts.size && store.parts.has(peer.number) || cutOff(peer.number)) {
-    return 'cut';
+  if (store.missing.has(peer.number)) {
+    return 'waiting for a message';
   }
-  return peer.received + ownItems(peer.number) < best ? 'behind' : 'well';
-}
-
-function ownItems(number) {
-  let own = 0;
-  for (const item of store.items.values()) {
-    own += item.from === number ? 1 : 0;
-  }
-  return own;
+  return cutOff(peer.number) ? 'a link cut' : 'healthy';
 }
 
 function cutOff(number) {
@@ -168,6 +232,9 @@ function cutOff(number) {
   }
   return false;
 }
+
+/** What a number is called. */
+export const nameOf = number => number < 0 ? 'seed ' + -number : 'peer ' + number;
 
 export const nodeOf = number => store.peers.get(number) ?? store.seeds.get(number);
 export const seconds = ns => (ns / 1e9).toFixed(3) + ' s';

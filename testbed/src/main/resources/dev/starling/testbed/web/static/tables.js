@@ -23,7 +23,9 @@ export function table(caption, columns, rows, onRow) {
       cell.className = numeric ? 'n' : '';
     }
     if (onRow) {
+      line.tabIndex = 0;
       line.addEventListener('click', () => onRow(row));
+      line.addEventListener('keydown', event => { if (event.key === 'Enter') { onRow(row); } });
     }
   }
   return element;

@@ -55,6 +55,15 @@ $('tour-next').addEventListener('click', () => {
     show();
   }
 });
+document.addEventListener('keydown', event => {
+  if (event.key === 'Tab' && touring()) {
+    // The page behind waits until the tour is over.
+    event.preventDefault();
+    const buttons = [...$('tour-step').querySelectorAll('button:enabled')];
+    const index = buttons.indexOf(document.activeElement) + (event.shiftKey ? -1 : 1);
+    buttons.at(index % buttons.length).focus();
+  }
+});
 $('tour-back').addEventListener('click', () => { step = Math.max(0, step - 1); show(); });
 $('tour-end').addEventListener('click', endTour);
 $('tour-shade').addEventListener('click', endTour);

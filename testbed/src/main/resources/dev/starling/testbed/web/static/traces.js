@@ -1,11 +1,15 @@
 // Traces: a list to search, the waterfall of one, and its tree over the peers with the delay of each hop.
-import { onChange, millis, seconds } from './store.js';
+import { store, onChange, millis, seconds, nameOf } from './store.js';
 import { get } from './api.js';
+import { choose } from './spread.js';
 import { table, element } from './tables.js';
 
 const $ = id => document.getElementById(id);
 const BARS_MAX = 400;
 const TREE_MAX = 500;
+const LEFT = 186; // Where bars begin, behind their labels.
+/** What peers do by themselves, many times over: a line for all of them. */
+const FOLDED = { PING: 'pings', dial: 'connections', negotiate: 'agreements on a protocol' };
 let chosen = null;
 let shown = false;
 let timer;
@@ -13,26 +17,50 @@ let timer;
 async function refresh() {
   try {
     const { traces } = await get('/api/traces?search=' + encodeURIComponent($('tr-search').value.trim()));
-    list(traces);
-    $('tr-status').textContent = `${traces.length} traces`;
-    if (chosen == null && traces.length) {
-      open(traces[0][0]);
+    const [messages, folded] = sorted(traces);
+    list(messages, folded);
+    $('tr-status').textContent = [`${messages.length} traces`, ...folded.map(count)].join(', ');
+    if (store.message !== null && chosen !== store.message) {
+      open(store.message);
+    } else if (chosen == null && traces.length) {
+      open((messages.find(([, name]) => name.startsWith('publish')) ?? messages[0] ?? traces[0])[0]);
     }
   } catch (problem) {
     $('tr-status').textContent = problem.message;
   }
 }
 
-function list(traces) {
-  $('tr-list').replaceChildren(...traces.map(([id, name, startNs, durationNs, spans, peers]) => {
+const count = ([name, all]) => `${all.length} ${FOLDED[name]}`;
+
+/** Each message once, as its way over the peers where that is known; apart from that, by name, what is folded. */
+function sorted(traces) {
+  const ways = traces.filter(([, name]) => name.startsWith('publish: '));
+  const same = ([, name, startNs]) => name === 'publish' && ways.some(way => Math.abs(way[2] - startNs) < 5e8);
+  const others = traces.filter(trace => !same(trace));
+  return [others.filter(([, name]) => !FOLDED[name]), d3.groups(others.filter(([, name]) => FOLDED[name]), ([, name]) => name)];
+}
+
+function list(traces, folded) {
+  const groups = folded.map(([name, all]) => {
+    const group = document.createElement('details');
+    group.dataset.name = name;
+    group.open = $('tr-list').querySelector(`details[data-name=${name}]`)?.open ?? !traces.length;
+    group.append(element('summary', count([name, all])), ...lines(all));
+    return group;
+  });
+  $('tr-list').replaceChildren(...lines(traces), ...groups);
+}
+
+function lines(traces) {
+  return traces.map(([id, name, startNs, durationNs, spans, peers]) => {
     const button = element('button', name);
     button.type = 'button';
     button.dataset.trace = id;
     button.setAttribute('aria-pressed', String(id === chosen));
     button.append(element('small', `${millis(durationNs / 1e6)} · ${spans} spans · ${peers} peers · at ${seconds(startNs)}`), element('small', id));
-    button.addEventListener('click', () => open(id));
+    button.addEventListener('click', () => choose(id));
     return button;
-  }));
+  });
 }
 
 async function open(id) {
@@ -49,34 +77,41 @@ function draw(spans) {
   const start = d3.min(spans, span => span.startNs);
   const end = d3.max(spans, span => span.startNs + span.durationNs);
   const box = $('tr-detail');
-  const width = Math.max(520, box.clientWidth - 40);
+  const width = Math.max(340, box.clientWidth - 40);
   const ids = new Set(spans.map(span => span.id));
+  // Spans may begin in the same nanosecond, and come in any order then.
+  const first = spans.find(span => !ids.has(span.parent)) ?? spans[0];
   const root = d3.stratify().id(span => span.id)
-    .parentId(span => span.parent && ids.has(span.parent) ? span.parent : span === spans[0] ? '' : spans[0].id)(spans);
+    .parentId(span => span === first ? '' : ids.has(span.parent) ? span.parent : first.id)(spans);
   root.sort((a, b) => a.data.startNs - b.data.startNs);
   const ordered = [];
   root.eachBefore(node => ordered.push(node));
   const peers = new Set(spans.map(span => span.peer));
   const hops = root.descendants().filter(node => node.parent).map(node => node.data.durationNs / 1e6);
   box.replaceChildren(
-    element('h3', root.data.attributes.text ? `${root.data.name}: ${root.data.attributes.text}` : root.data.name),
+    element('h2', root.data.attributes.text ? `${root.data.name}: ${root.data.attributes.text}` : root.data.name),
     element('p', `${spans.length} spans on ${peers.size} peers in ${millis((end - start) / 1e6)}; ${root.height} hops deep; median hop ${millis(d3.median(hops))}.`, 'note'),
-    element('h3', 'Waterfall'), waterfall(ordered, start, end, width),
-    element('h3', 'Tree over the peers'), tree(root, spans.length, width, d3.quantile(hops, .9)), spanTable(ordered, start));
+    element('h2', 'Waterfall'), waterfall(ordered, start, end, width),
+    element('h2', 'Tree over the peers'), tree(root, spans.length, width, d3.quantile(hops, .9)), spanTable(ordered, start));
 }
+
+/** Seeds have numbers below zero, which say nothing to people. */
+const what = node => node.data.name.replace(/-\d+/g, seed => nameOf(Number(seed)));
+
+const label = node => `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}`.slice(0, Math.floor((LEFT - 9 * Math.min(node.depth, 8)) / 6.2));
 
 function waterfall(ordered, start, end, width) {
   const rows = ordered.slice(0, BARS_MAX);
-  const left = 170;
+  const left = LEFT;
   const x = d3.scaleLinear([0, Math.max(1e-6, (end - start) / 1e6)], [left, width - 70]);
   const svg = d3.create('svg').attr('class', 'bars').attr('role', 'img').attr('aria-label', 'Waterfall; the table below has the same')
     .attr('width', width).attr('height', 30 + rows.length * 19);
-  for (const tick of x.ticks(6)) {
+  for (const tick of x.ticks(Math.min(6, Math.floor((width - 70 - left) / 60)))) {
     svg.append('line').attr('class', 'grid').attr('x1', x(tick)).attr('x2', x(tick)).attr('y1', 20).attr('y2', 30 + rows.length * 19);
     svg.append('text').attr('class', 'dim').attr('x', x(tick)).attr('y', 13).attr('text-anchor', 'middle').text(tick + ' ms');
   }
   const row = svg.selectAll('g').data(rows).join('g').attr('transform', (node, index) => `translate(0 ${26 + index * 19})`);
-  row.append('text').attr('x', node => Math.min(node.depth, 8) * 9).attr('y', 12).text(node => `${node.data.peer} · ${node.data.name}`.slice(0, 26));
+  row.append('text').attr('x', node => Math.min(node.depth, 8) * 9).attr('y', 12).text(label);
   row.append('rect').attr('class', node => node.data.failed ? 'span bad' : 'span').attr('rx', 3).attr('y', 3).attr('height', 11)
     .attr('x', node => x((node.data.startNs - start) / 1e6))
     .attr('width', node => Math.max(2, x(node.data.durationNs / 1e6) - x(0)));
@@ -99,7 +134,7 @@ function tree(root, count, width, slow) {
     }
   });
   const leaves = kept.leaves().length;
-  const step = Math.max(70, Math.min(190, (width - 120) / Math.max(1, kept.height)));
+  const step = Math.max(104, Math.min(190, (width - 120) / Math.max(1, kept.height)));
   d3.tree().nodeSize([Math.max(15, 24 - leaves / 20), step])(kept);
   const [top, bottom] = d3.extent(kept.descendants(), node => node.x);
   const svg = d3.create('svg').attr('class', 'tree').attr('role', 'img').attr('aria-label', 'Tree over the peers; the table below has the same')
@@ -110,7 +145,7 @@ function tree(root, count, width, slow) {
     .attr('d', d3.linkHorizontal().x(node => node.y).y(node => node.x));
   const node = g.selectAll('g').data(kept.descendants()).join('g').attr('transform', each => `translate(${each.y} ${each.x})`);
   node.append('circle').attr('r', 4.5).attr('class', each => each.parent ? '' : 'root');
-  node.append('text').attr('x', 8).attr('y', 4).text(each => String(each.data.peer))
+  node.append('text').attr('x', 8).attr('y', 4).text(each => nameOf(each.data.peer).replace('peer ', ''))
     .append('tspan').attr('class', 'dim').text(each => each.parent ? `  ${millis(each.data.durationNs / 1e6)}` : '');
   return wrap(svg, count > TREE_MAX ? `the first ${TREE_MAX} of ${count} peers; yellow: the slowest tenth` : 'yellow: the slowest tenth of the hops');
 }
@@ -125,7 +160,7 @@ function spanTable(ordered, start) {
   const details = document.createElement('details');
   details.className = 'table';
   details.append(element('summary', 'The same as a table'), table('Spans', [
-    ['peer', node => node.data.peer, true], ['after', node => node.parent?.data.peer ?? '–', true], ['what', node => node.data.name],
+    ['peer', node => nameOf(node.data.peer)], ['after', node => node.parent ? nameOf(node.parent.data.peer) : '–'], ['what', what],
     ['hop', node => node.depth, true], ['begins', node => millis((node.data.startNs - start) / 1e6), true],
     ['takes', node => millis(node.data.durationNs / 1e6), true]], ordered));
   return details;
@@ -144,6 +179,9 @@ export function visible(now) {
 onChange((what, messages, obeyed) => {
   if (what.has('all')) {
     chosen = null;
+  }
+  if (shown && what.has('message') && store.message !== null && store.message !== chosen) {
+    open(store.message);
   }
   if (shown && (obeyed ?? []).some(([, command]) => command.startsWith('publish'))) {
     refresh();

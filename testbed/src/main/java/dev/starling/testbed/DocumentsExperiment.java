@@ -1,0 +1,270 @@
+package dev.starling.testbed;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.Document;
+import dev.starling.document.Snapshot;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.peer.Peer;
+import dev.starling.sim.Absent;
+import dev.starling.sim.MemoryStore;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * Many peers edit one document in virtual time: packets are lost, some peers crash and come back, and the network is two halves for a while. In
+ * the end all have the same, with every word that anybody wrote.
+ *
+ * <p>A run: the peers open, each told of two others, and meet; for a minute somebody edits now and then. From the tenth second on the halves
+ * are apart; some crash in the 20th and come back in the 40th. Each second it is checked that whoever knows of the same changes has the same.
+ */
+public final class DocumentsExperiment {
+    private static final Duration MEETING = Duration.ofSeconds(15);
+    private static final int SECONDS = 60;
+    private static final int APART_FROM = 10;
+    private static final int CRASH = 20;
+    private static final int RETURN = 40;
+    private static final int TOGETHER_MAX = 300;
+    private static final String NAME = "plan";
+
+    /**
+     * One run's settings.
+     *
+     * @param edits in all, by whoever is there
+     * @param loss share of the packets
+     * @param crashing share of the peers
+     * @param apartSeconds how long the halves do not reach each other
+     */
+    public record Settings(int peers, int edits, double loss, double crashing, int apartSeconds) {
+        /** Checks the values. */
+        public Settings {
+            if (peers < 2 || peers > 100_000) {
+                throw new IllegalArgumentException("--peers takes 2 to 100000, not " + peers);
+            }
+            if (edits < 1 || edits > 100_000) {
+                throw new IllegalArgumentException("--edits takes 1 to 100000, not " + edits);
+            }
+            if (loss > 0.3 || crashing > 0.9) {
+                throw new IllegalArgumentException("--loss takes up to 0.3, and --crashing up to 0.9");
+            }
+            if (apartSeconds < 0 || apartSeconds > SECONDS - APART_FROM) {
+                throw new IllegalArgumentException("--apart takes up to " + (SECONDS - APART_FROM) + " seconds");
+            }
+        }
+    }
+
+    /**
+     * What a run came to.
+     *
+     * @param equal peers that have what most have, at the end
+     * @param missing words that somebody wrote and most do not have
+     * @param contradictions peers that knew of the same changes as others and had something else, at any second
+     * @param togetherSeconds from the last edit until all had the same
+     * @param documentBytes as it is stored
+     * @param events of the trace
+     */
+    public record Run(
+            long seed,
+            int peers,
+            int equal,
+            int edits,
+            int missing,
+            int contradictions,
+            int crashed,
+            int togetherSeconds,
+            int documentBytes,
+            long events,
+            String traceHash,
+            double cpuSeconds) {
+        /** Whether all went as it has to. */
+        public boolean isRight() {
+            return equal == peers && missing == 0 && contradictions == 0;
+        }
+    }
+
+    private final Settings settings;
+    private final SimulatedWorld world;
+    private final SplittableRandom random;
+    private final List<Peer> peers = new ArrayList<>();
+    private final List<OpenDocument> documents = new ArrayList<>();
+    private final Map<Integer, Absent> absent = new HashMap<>();
+    private int written;
+    private int contradictions;
+
+    private DocumentsExperiment(Settings settings, long seed, SimulatedWorld world) {
+        this.settings = settings;
+        this.world = world;
+        random = new SplittableRandom(seed);
+    }
+
+    /** Runs with one seed; the same settings and seed give the same trace in every process. */
+    public static Run run(Settings settings, long seed, Progress progress) {
+        Duration before = cpu();
+        try (SimulatedWorld world = SimulatedWorld.seeded(seed).loss(settings.loss())) {
+            DocumentsExperiment experiment = new DocumentsExperiment(settings, seed, world);
+            experiment.open(progress);
+            int crashed = experiment.edit(progress);
+            int seconds = experiment.together(progress);
+            return experiment.result(seed, crashed, seconds, before);
+        }
+    }
+
+    private void open(Progress progress) {
+        for (int i = 0; i < settings.peers(); i++) {
+            List<Peer> known = i == 0 ? List.of() : List.of(peers.get(random.nextInt(i)), peers.get(random.nextInt(i)));
+            MemoryStore store = new MemoryStore();
+            Peer peer = world.peer(options -> {
+                options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").store(store);
+                known.forEach(
+                        other -> options.bootstrap(other.addresses().getFirst().toString()));
+            });
+            peers.add(peer);
+            documents.add(Documents.on(peer).open(NAME, NAME));
+            progress.at("opening documents", i + 1, settings.peers());
+        }
+        world.run(MEETING);
+    }
+
+    private int edit(Progress progress) {
+        int crashed = 0;
+        for (int second = 0; second < SECONDS; second++) {
+            if (second == APART_FROM && settings.apartSeconds() > 0) {
+                world.partition(List.of(peers.subList(0, peers.size() / 2)));
+            }
+            if (second == APART_FROM + settings.apartSeconds()) {
+                world.heal();
+            }
+            if (second == CRASH) {
+                crashed = crash();
+            }
+            if (second == RETURN) {
+                comeBack();
+            }
+            int until = settings.edits() * (second + 1) / SECONDS;
+            int now = until - written;
+            for (int i = 0; i < now; i++) {
+                write();
+                world.run(Duration.ofSeconds(1).dividedBy(now));
+            }
+            if (now == 0) {
+                world.run(Duration.ofSeconds(1));
+            }
+            watch();
+            progress.at("editing", second + 1, SECONDS);
+        }
+        world.heal();
+        return crashed;
+    }
+
+    private int crash() {
+        int crashing = (int) Math.round(settings.crashing() * peers.size());
+        while (absent.size() < crashing) {
+            int one = random.nextInt(peers.size());
+            if (!absent.containsKey(one)) {
+                absent.put(one, world.crash(peers.get(one)));
+            }
+        }
+        return crashing;
+    }
+
+    /** With what they had on disk; what they wrote last may be known to nobody else. */
+    private void comeBack() {
+        absent.forEach((number, one) -> {
+            Peer peer = world.restart(one);
+            peers.set(number, peer);
+            documents.set(number, Documents.on(peer).open(NAME, NAME));
+        });
+        absent.clear();
+    }
+
+    private void write() {
+        int one = random.nextInt(peers.size());
+        while (absent.containsKey(one)) {
+            one = random.nextInt(peers.size());
+        }
+        String word = "w" + written++ + " ";
+        documents.get(one).edit(document -> {
+            int length = document.text("words").length();
+            // Between two words, wherever others write at the same moment.
+            int at = document.text("words").toString().indexOf(' ', length == 0 ? 0 : random.nextInt(length)) + 1;
+            document.text("words").insert(at, word);
+            document.map("last").set("by " + random.nextInt(5), word);
+            document.array("list").push(word);
+            if (document.array("list").size() > 10) {
+                document.array("list").delete(random.nextInt(10), 1);
+            }
+        });
+    }
+
+    private record Seen(Bytes known, String content) {
+        static Seen of(Document document) {
+            return new Seen(
+                    Bytes.wrap(Snapshot.of(document).format1()),
+                    document.text("words") + "\n"
+                            + document.map("last").toMap().entrySet().stream()
+                                    .sorted(Map.Entry.comparingByKey())
+                                    .toList()
+                            + "\n" + document.array("list").toList());
+        }
+    }
+
+    private Map<Seen, Integer> seen() {
+        Map<Seen, Integer> seen = new HashMap<>();
+        for (int i = 0; i < documents.size(); i++) {
+            if (!absent.containsKey(i)) {
+                seen.merge(documents.get(i).with(Seen::of), 1, Integer::sum);
+            }
+        }
+        return seen;
+    }
+
+    private Map<Seen, Integer> watch() {
+        Map<Seen, Integer> seen = seen();
+        contradictions += seen.size()
+                - (int) seen.keySet().stream().map(Seen::known).distinct().count();
+        return seen;
+    }
+
+    private int together(Progress progress) {
+        int seconds = 0;
+        for (int apart = watch().size(); apart > 1 && seconds < TOGETHER_MAX; apart = watch().size()) {
+            world.run(Duration.ofSeconds(1));
+            seconds++;
+            progress.at("coming together", seconds, TOGETHER_MAX);
+        }
+        return seconds;
+    }
+
+    private Run result(long seed, int crashed, int seconds, Duration before) {
+        Map.Entry<Seen, Integer> most =
+                seen().entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
+        List<String> words =
+                List.of(most.getKey().content().lines().findFirst().orElse("").split(" "));
+        int missing = 0;
+        for (int i = 0; i < written; i++) {
+            missing += words.contains("w" + i) ? 0 : 1;
+        }
+        return new Run(
+                seed,
+                peers.size(),
+                most.getValue(),
+                written,
+                missing,
+                contradictions,
+                crashed,
+                seconds,
+                documents.getFirst().with(Document::state).length,
+                world.events(),
+                world.traceHash(),
+                cpu().minus(before).toMillis() / 1000.0);
+    }
+
+    private static Duration cpu() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+}

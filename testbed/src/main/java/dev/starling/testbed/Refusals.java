@@ -1,0 +1,22 @@
+package dev.starling.testbed;
+
+import java.util.Collection;
+import java.util.Collections;
+
+/** What both jobs say when they cannot do what is asked. */
+final class Refusals {
+    private Refusals() {}
+
+    static IllegalArgumentException noPeer(int number, Collection<Integer> there) {
+        return new IllegalArgumentException("there is no peer " + number + "; there are " + there.size()
+                + (there.isEmpty() ? "" : ", from " + Collections.min(there) + " to " + Collections.max(there)));
+    }
+
+    /** Why a network of this size takes no snapshots. */
+    static String noSnapshot(MainJob.Settings settings, int channelsMax) {
+        return settings.banks()
+                ? "snapshots are taken of networks that begin with at most " + channelsMax / 2
+                        + " links; take fewer peers, or a topology like random:3"
+                : "no snapshots in this run: its peers have nothing to pay each other with";
+    }
+}

@@ -1,0 +1,173 @@
+package dev.starling.testbed.nat;
+
+import dev.starling.peer.Cluster;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.nat.NatPair.Transport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Two peers at home talk all the time, and then the way between them goes: how long are they silent? An application opens its stream again when it
+ * breaks, and does nothing else.
+ */
+public final class NatChange {
+    private static final Duration STEP = Duration.ofMillis(50);
+    private static final Duration BEGINNING = Duration.ofSeconds(10);
+    private static final Duration TALK = Duration.ofSeconds(60);
+    private static final Duration AFTERWARDS = Duration.ofSeconds(40);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final String PROTOCOL = "/talk/1.0.0";
+
+    /** What happens to the router of one of them. */
+    public enum What {
+        /** It forgets all flows, as it does when it restarts, or after a minute where a carrier wants it so. */
+        MAPPINGS,
+        /** The same, and it is seen elsewhere: so does a laptop that comes into another network. */
+        ADDRESS
+    }
+
+    private final SimulatedWorld world;
+    private final List<Duration> heard = new ArrayList<>();
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    private NatChange(SimulatedWorld world) {
+        this.world = world;
+    }
+
+    /**
+     * Runs it once.
+     *
+     * @param asks whether it is the router of the one who asks; otherwise of the one who answers
+     * @param nat of both, by its short name
+     * @param latency one way
+     * @return the longest time without an answer, or without a message of a group
+     * @throws IllegalArgumentException when there is no such NAT
+     */
+    public static Duration run(Transport transport, What what, boolean asks, String nat, Duration latency, long seed) {
+        NatKind kind =
+                NatKind.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
+        try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
+            NatChange change = new NatChange(world);
+            if (transport == Transport.QUIC) {
+                world.quic();
+            }
+            Peer changed = transport == Transport.SRP
+                    ? change.group(kind, asks)
+                    : change.streams(transport == Transport.QUIC, kind, asks);
+            world.run(TALK);
+            Duration began = world.elapsed();
+            world.simulator().rebootNat(world.node(changed), what == What.ADDRESS);
+            world.run(AFTERWARDS);
+            change.over.set(true);
+            return change.silence(began);
+        }
+    }
+
+    private Duration silence(Duration since) {
+        Duration longest = Duration.ZERO;
+        Duration last = since;
+        List<Duration> all = new ArrayList<>(heard);
+        all.add(world.elapsed());
+        for (Duration next : all) {
+            if (next.compareTo(since) > 0) {
+                Duration gap = next.minus(last);
+                longest = gap.compareTo(longest) > 0 ? gap : longest;
+                last = next;
+            }
+        }
+        return longest;
+    }
+
+    private void until(BooleanSupplier holds) {
+        world.runUntil(holds, BEGINNING);
+    }
+
+    private void repeatedly(String name, Runnable talk) {
+        world.spawn(name, () -> {
+            while (!over.get()) {
+                talk.run();
+                world.sleep(STEP);
+            }
+        });
+    }
+
+    private Peer streams(boolean quic, NatKind kind, boolean asks) {
+        Consumer<PeerOptions> listens = options -> {
+            options.srp(false).listen("/ip4/0.0.0.0/tcp/4001");
+            if (quic) {
+                options.listen("/ip4/0.0.0.0/udp/4001/quic-v1");
+            }
+        };
+        Peer relay = world.peer(options -> {
+            listens.accept(options);
+            options.protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        });
+        List<Peer> homes = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            world.nextNat(kind);
+            homes.add(world.peer(options -> {
+                listens.accept(options);
+                relay.addresses().forEach(address -> options.bootstrap(address.toString()));
+            }));
+        }
+        Peer answers = homes.getFirst();
+        Peer asking = homes.getLast();
+        answers.handle(PROTOCOL, stream -> {
+            while (true) {
+                stream.write(stream.readExactly(1));
+            }
+        });
+        world.run(BEGINNING);
+        repeatedly("asks", () -> talk(asking, answers));
+        return asks ? asking : answers;
+    }
+
+    private void talk(Peer asking, Peer answers) {
+        try (Stream stream = asking.open(answers.peerId(), PROTOCOL)) {
+            stream.timeout(PATIENCE);
+            while (!over.get()) {
+                stream.write(new byte[1]);
+                stream.readExactly(1);
+                heard.add(world.elapsed());
+                world.sleep(STEP);
+            }
+        } catch (PeerException broken) {
+            // It is opened again.
+        }
+    }
+
+    private Peer group(NatKind kind, boolean asks) {
+        List<String> seeds = new ArrayList<>();
+        for (int port = 9001; port <= 9002; port++) {
+            String at = "0.0.0.0:" + port;
+            seeds.add(world.peer(options -> options.indexed(true).listen(at))
+                    .localEndpoint()
+                    .toString());
+        }
+        List<Peer> homes = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            world.nextNat(kind);
+            Peer home = world.peer(options -> options.bootstrap(seeds));
+            until(() -> home.ready().isDone());
+            homes.add(home);
+        }
+        Cluster hears = homes.getFirst().cluster("group", "of two");
+        hears.subscribe(message -> heard.add(world.elapsed()));
+        Cluster speaks = homes.getLast().cluster("group", "of two");
+        world.run(BEGINNING);
+        repeatedly("speaks", () -> speaks.publish(new byte[] {1}));
+        return asks ? homes.getLast() : homes.getFirst();
+    }
+}

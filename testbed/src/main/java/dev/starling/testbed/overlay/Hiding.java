@@ -1,0 +1,73 @@
+package dev.starling.testbed.overlay;
+
+import dev.starling.core.Bytes;
+import dev.starling.dht.DhtOptions;
+import dev.starling.encoding.LengthPrefixed;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
+import dev.starling.kad.wire.KadCodec;
+import dev.starling.kad.wire.KadKey;
+import dev.starling.kad.wire.KadMessage;
+import dev.starling.kad.wire.KadPeer;
+import dev.starling.kad.wire.KadStream;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
+import dev.starling.peer.World;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Members of a Kademlia network that hide what is under a key: their ids were made to be the closest to it, they take everything, keep
+ * nothing, and tell of each other only.
+ */
+final class Hiding {
+    /** So many times closer than the closest member by chance. */
+    private static final int CLOSER = 4;
+
+    private final KadKey hidden;
+    private final List<KadPeer> gang = new CopyOnWriteArrayList<>();
+
+    Hiding(Bytes key) {
+        hidden = KadKey.of(key);
+    }
+
+    /** Identities are made until one is close enough. */
+    Identity identity(World world, int members) {
+        while (true) {
+            Identity made = world.newIdentity();
+            if (hidden.distance(KadKey.of(made.peerId().bytes())) * members * CLOSER < 1) {
+                return made;
+            }
+        }
+    }
+
+    /** From now on this peer is one of them. */
+    void join(Peer peer) {
+        gang.add(new KadPeer(
+                peer.peerId(),
+                peer.addresses().stream()
+                        .map(Multiaddr::withoutPeerId)
+                        .flatMap(Optional::stream)
+                        .toList()));
+        peer.handle(DhtOptions.PUBLIC, this::serve);
+    }
+
+    private void serve(Stream stream) {
+        LengthPrefixed questions = new LengthPrefixed(KadCodec.SENT_BYTES_MAX);
+        for (byte[] some = stream.read(); some.length > 0; some = stream.read()) {
+            ByteBuffer data = ByteBuffer.wrap(some);
+            for (Bytes next = questions.read(data); next != null; next = questions.read(data)) {
+                KadMessage question = KadCodec.decode(next);
+                if (question.type() != KadMessage.Type.ADD_PROVIDER) {
+                    ByteBuffer answer = KadStream.framed(
+                            new KadMessage(question.type(), question.key(), Optional.empty(), gang, List.of()));
+                    byte[] bytes = new byte[answer.remaining()];
+                    answer.get(bytes);
+                    stream.write(bytes);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.starling.testbed.overlay;
+
+import dev.starling.core.Bytes;
+import dev.starling.dht.Dht;
+import dev.starling.dht.Quest;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.kad.KadNews;
+import dev.starling.kad.wire.KadKey;
+import dev.starling.kad.wire.KadPeer;
+import dev.starling.peer.World;
+import dev.starling.testbed.overlay.OverlayPicture.Walk;
+import java.util.List;
+import java.util.Optional;
+
+/** One member's search, from its first question to its end. It has found only what is true: an address that is the wanted peer's, the one who provides. */
+final class KadSearch {
+    /** A double holds that many bits of a place. */
+    private static final double PLACES = 0x1p53;
+
+    final int asker;
+    /** Who is looked for, or provides what is. */
+    final int wanted;
+
+    private final World world;
+    private final OverlayHosts hosts;
+    private final Arrivals arrivals;
+    private final PeerId id;
+    private final List<Multiaddr> addresses;
+    private final KadKey target;
+    private final Path path;
+    /** Of who has answered last; what is found is found there. */
+    private int hops = 1;
+
+    private volatile boolean found;
+
+    private KadSearch(
+            int number,
+            int asker,
+            int wanted,
+            String what,
+            Bytes key,
+            OverlayHosts hosts,
+            World world,
+            Arrivals arrivals) {
+        this.asker = asker;
+        this.wanted = wanted;
+        this.world = world;
+        this.hosts = hosts;
+        this.arrivals = arrivals;
+        id = hosts.peer(wanted).peerId();
+        addresses = hosts.peer(wanted).addresses().stream()
+                .map(Multiaddr::withoutPeerId)
+                .flatMap(Optional::stream)
+                .toList();
+        target = KadKey.of(key);
+        path = new Path(number, asker, what, place(target), world.elapsed().toNanos());
+    }
+
+    static KadSearch forPeer(
+            int number, int asker, Dht dht, int wanted, OverlayHosts hosts, World world, Arrivals arrivals) {
+        PeerId peer = hosts.peer(wanted).peerId();
+        KadSearch search = new KadSearch(number, asker, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
+        search.follow(dht.findPeer(peer));
+        return search;
+    }
+
+    static KadSearch forContent(
+            int number,
+            int asker,
+            Dht dht,
+            int provider,
+            Bytes key,
+            OverlayHosts hosts,
+            World world,
+            Arrivals arrivals) {
+        KadSearch search =
+                new KadSearch(number, asker, provider, "content of peer " + provider, key, hosts, world, arrivals);
+        search.follow(dht.providers(key, 1));
+        return search;
+    }
+
+    /** Where a key lies in the space of all: 0 to 1. */
+    static double place(KadKey key) {
+        return (key.first() >>> 11) / PLACES;
+    }
+
+    private void follow(Quest<?> quest) {
+        quest.onNews(this::heard);
+    }
+
+    /** On the asker's loop. */
+    private void heard(KadNews news) {
+        long nowNs = world.elapsed().toNanos();
+        switch (news) {
+            case KadNews.Heard(KadPeer peer, int depth) -> {
+                hops = depth + 1;
+                hosts.number(peer.id())
+                        .ifPresent(number -> path.step(nowNs, asker, number, depth + 1, target.commonBits(peer.key())));
+            }
+            case KadNews.Found(KadPeer peer) ->
+                found(nowNs, peer.addresses().stream().anyMatch(addresses::contains));
+            case KadNews.Provider(KadPeer provider) ->
+                found(nowNs, provider.id().equals(id));
+            case KadNews.Done(List<KadPeer> peers, int asked) ->
+                path.ends((found ? "found" : "found something else") + ", " + asked + " asked");
+            case KadNews.Failed(KadNews.Reason reason, String text) -> path.ends(text);
+            case KadNews.Value _ -> {}
+        }
+    }
+
+    private void found(long nowNs, boolean right) {
+        if (right && !found) {
+            arrivals.note(path.number, nowNs - path.beganNs, hops);
+            found = true;
+        }
+    }
+
+    boolean found() {
+        return found;
+    }
+
+    Walk walk() {
+        return path.walk();
+    }
+}

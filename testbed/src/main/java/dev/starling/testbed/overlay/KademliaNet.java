@@ -1,0 +1,246 @@
+package dev.starling.testbed.overlay;
+
+import dev.starling.core.Bytes;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.kad.KadConfig;
+import dev.starling.kad.wire.KadKey;
+import dev.starling.peer.Peer;
+import dev.starling.peer.World;
+import dev.starling.programs.Traffic;
+import dev.starling.testbed.overlay.OverlayPicture.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hosts in a Kademlia network. Each round some of them look for others by their ids, and for who has what was provided a round ago; as many
+ * provide something new.
+ */
+final class KademliaNet implements OverlayNet {
+    /**
+     * Buckets of 8 in place of 20: with these everybody would know everybody in networks of this size, and no lookup would need a second
+     * hop.
+     */
+    private static final KadConfig CONFIG = new KadConfig(
+            8,
+            KadConfig.DEFAULT.table(),
+            KadConfig.DEFAULT.search(),
+            KadConfig.DEFAULT.store(),
+            KadConfig.DEFAULT.refreshNs(),
+            KadConfig.DEFAULT.republishNs());
+
+    private static final int KNOWN_MIN = 4;
+
+    private static final byte[] SHA2_256 = {0x12, 0x20};
+    private static final int DIGEST_BYTES = 32;
+
+    /** Something that one member has. */
+    private record Content(Bytes key, int provider) {}
+
+    private final World world;
+    private final Traffic traffic;
+    private final SplittableRandom random;
+    private final OverlayHosts hosts;
+    private final Map<Integer, Dht> members = new TreeMap<>();
+    private final Map<Integer, Dht.Traffic> counted = new TreeMap<>();
+    /** What others keep in mind by now. */
+    private final Map<Bytes, Content> provided = new ConcurrentHashMap<>();
+
+    private List<KadSearch> searches = List.of();
+    private Arrivals arrivals = new Arrivals();
+    private @Nullable Content hidden;
+
+    KademliaNet(World world, OverlaySettings settings, Traffic traffic) {
+        this.world = world;
+        this.traffic = traffic;
+        random = new SplittableRandom(settings.seed());
+        hosts = new OverlayHosts(world, settings, random.split());
+    }
+
+    @Override
+    public int add() {
+        int number = hosts.open();
+        members.put(number, Dht.on(hosts.peer(number), DhtOptions.nearby().config(CONFIG)));
+        return number;
+    }
+
+    @Override
+    public boolean settled() {
+        int enough = Math.min(KNOWN_MIN, members.size() - 1);
+        return members.values().stream().allMatch(dht -> dht.status().known() >= enough);
+    }
+
+    @Override
+    public void kill(int number) {
+        hosts.kill(number);
+        members.remove(number);
+    }
+
+    @Override
+    public SortedSet<Integer> alive() {
+        return hosts.numbers();
+    }
+
+    /** Members in the tables of others. */
+    @Override
+    public int linkEnds() {
+        return members.values().stream().mapToInt(dht -> dht.status().known()).sum();
+    }
+
+    // ---- rounds
+
+    @Override
+    public void begin() {
+        if (hidden != null && !members.containsKey(hidden.provider)) {
+            // Nobody has it any more: all look for other things again.
+            hidden = null;
+        }
+        List<Integer> askers = new ArrayList<>(members.keySet());
+        List<Content> known = new ArrayList<>(new TreeMap<>(provided).values());
+        known.removeIf(content -> !members.containsKey(content.provider));
+        provided.clear();
+        arrivals = new Arrivals();
+        List<KadSearch> drawn = new ArrayList<>();
+        int count = Math.min(Searches.A_ROUND, askers.size());
+        for (int i = 0; i < count; i++) {
+            int asker = askers.remove(/* index */ random.nextInt(askers.size()));
+            Content content = hidden != null ? hidden : known.isEmpty() ? null : known.removeFirst();
+            drawn.add(
+                    (i % 2 == 0 && hidden == null) || content == null || content.provider == asker
+                            ? forPeer(i + 1, asker)
+                            : forContent(i + 1, asker, content));
+            if (hidden == null) {
+                provide(new Content(key(random), asker));
+            }
+        }
+        searches = List.copyOf(drawn);
+        Content same = hidden;
+        if (same != null && members.containsKey(same.provider)) {
+            provide(same);
+        }
+    }
+
+    private Dht member(int number) {
+        return Objects.requireNonNull(members.get(number), "a member that is up");
+    }
+
+    private KadSearch forPeer(int number, int asker) {
+        List<Integer> others =
+                members.keySet().stream().filter(other -> other != asker).toList();
+        int wanted = others.get(random.nextInt(others.size()));
+        return KadSearch.forPeer(number, asker, member(asker), wanted, hosts, world, arrivals);
+    }
+
+    private KadSearch forContent(int number, int asker, Content content) {
+        return KadSearch.forContent(
+                number, asker, member(asker), content.provider, content.key, hosts, world, arrivals);
+    }
+
+    private void provide(Content content) {
+        member(content.provider).provide(content.key).result().onValue(keepers -> provided.put(content.key, content));
+    }
+
+    /** A key of which nobody has the content. */
+    private static Bytes key(SplittableRandom random) {
+        byte[] key = new byte[SHA2_256.length + DIGEST_BYTES];
+        random.nextBytes(key);
+        System.arraycopy(SHA2_256, 0, key, 0, SHA2_256.length);
+        return Bytes.wrap(key);
+    }
+
+    @Override
+    public Reach reach() {
+        int wanted = 0;
+        int possible = 0;
+        int reached = 0;
+        for (KadSearch search : searches) {
+            boolean asks = members.containsKey(search.asker);
+            boolean there = asks && members.containsKey(search.wanted) && hosts.mayTalk(search.asker, search.wanted);
+            wanted += asks ? 1 : 0;
+            possible += there ? 1 : 0;
+            reached += there && search.found() ? 1 : 0;
+        }
+        return arrivals.reach(wanted, possible, reached);
+    }
+
+    @Override
+    public void count() {
+        members.forEach((number, dht) -> {
+            Dht.Traffic now = dht.traffic();
+            Dht.Traffic before = counted.getOrDefault(number, new Dht.Traffic(0, 0));
+            counted.put(number, now);
+            traffic.add(new Traffic.Count(now.messages() - before.messages(), now.bytes() - before.bytes(), 0));
+        });
+    }
+
+    // ---- trouble
+
+    @Override
+    public void partition(List<List<Integer>> parts) {
+        hosts.partition(parts);
+    }
+
+    @Override
+    public void heal() {
+        hosts.heal();
+    }
+
+    /** They come as close as can be to something that somebody provides, and that all look for from now on. */
+    @Override
+    public String hostile(int count) {
+        Content content = hidden;
+        if (content != null) {
+            throw new IllegalArgumentException("there are hostile members already: " + hosts.hostile());
+        }
+        content = new TreeMap<>(provided)
+                .values().stream()
+                        .filter(known -> members.containsKey(known.provider))
+                        .findFirst()
+                        .orElseGet(() -> new Content(
+                                key(random), members.keySet().iterator().next()));
+        Hiding hiding = new Hiding(content.key);
+        KadKey place = KadKey.of(content.key);
+        for (int i = 0; i < count; i++) {
+            Peer peer = hosts.peer(hosts.openHostile(hiding.identity(world, members.size())));
+            hiding.join(peer);
+            hosts.numbers().stream()
+                    .map(hosts::peer)
+                    .sorted((one, other) -> place.compareDistance(
+                            KadKey.of(one.peerId().bytes()),
+                            KadKey.of(other.peerId().bytes())))
+                    .limit(count)
+                    .forEach(neighbour -> world.spawn("meeting", () -> hosts.meet(peer, neighbour)));
+        }
+        hidden = content;
+        return count + " members around what peer " + content.provider + " provides, which all look for now";
+    }
+
+    // ---- for those who look on
+
+    @Override
+    public Scene scene() {
+        List<Node> nodes = new ArrayList<>();
+        hosts.numbers().forEach(number -> nodes.add(node(number, false)));
+        hosts.hostile().forEach(number -> nodes.add(node(number, true)));
+        return new Scene(
+                nodes, List.of(), searches.stream().map(KadSearch::walk).toList(), hosts.cut());
+    }
+
+    private Node node(int number, boolean hostile) {
+        return new Node(
+                number, KadSearch.place(KadKey.of(hosts.peer(number).peerId().bytes())), hostile, Double.NaN);
+    }
+
+    @Override
+    public void close() {
+        hosts.close();
+        members.clear();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.starling.testbed.scenario;
+
+import dev.starling.testbed.check.Verdict;
+import dev.starling.testbed.overlay.OverlayRound;
+import dev.starling.text.Shares;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** What can be asked of the rounds of an overlay, by the names that scenario files use. */
+public final class OverlayChecks {
+    /** Says of a run whether it holds. */
+    private interface Check {
+        Verdict judge(OverlayScenario scenario, List<OverlayRound> rounds);
+    }
+
+    private static final Map<String, Function<String, Check>> BY_NAME =
+            Collections.unmodifiableMap(new TreeMap<>(Map.of(
+                    "reached",
+                            text -> {
+                                double share = Shares.parse(text);
+                                return (scenario, rounds) -> atLeast(share, rounds);
+                            },
+                    "reached-at-last",
+                            text -> {
+                                double share = Shares.parse(text);
+                                return (scenario, rounds) ->
+                                        atLeast(share, rounds.subList(rounds.size() - 1, rounds.size()));
+                            },
+                    "healed-within",
+                            text -> {
+                                int most = number(text);
+                                return (scenario, rounds) -> healed(most, scenario, rounds);
+                            },
+                    "hops-at-most",
+                            text -> {
+                                int most = number(text);
+                                return (scenario, rounds) -> {
+                                    int hops = rounds.stream()
+                                            .mapToInt(OverlayRound::hopsMax)
+                                            .max()
+                                            .orElse(0);
+                                    return new Verdict(hops <= most, "at most " + hops + " hops");
+                                };
+                            },
+                    "peers",
+                            text -> {
+                                int peers = number(text);
+                                return (scenario, rounds) -> new Verdict(
+                                        rounds.getLast().alive() == peers,
+                                        rounds.getLast().alive() + " peers");
+                            })));
+
+    private OverlayChecks() {}
+
+    /** All names, sorted. */
+    public static Set<String> names() {
+        return BY_NAME.keySet();
+    }
+
+    /**
+     * Refuses what is no check.
+     *
+     * @throws IllegalArgumentException when there is none of this name, or the value is none of its
+     */
+    static void require(String name, String value) {
+        check(name, value);
+    }
+
+    private static Check check(String name, String value) {
+        Function<String, Check> make = BY_NAME.get(name);
+        if (make == null) {
+            throw new IllegalArgumentException(
+                    "there is no check \"" + name + "\" of an overlay; there are " + BY_NAME.keySet());
+        }
+        try {
+            return make.apply(value);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the check " + name + " = " + value + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether it held in these rounds. */
+    static Verdict judge(String name, String value, OverlayScenario scenario, List<OverlayRound> rounds) {
+        return check(name, value).judge(scenario, rounds);
+    }
+
+    private static int number(String text) {
+        if (!text.matches("[0-9]{1,6}")) {
+            throw new IllegalArgumentException("a whole number was expected");
+        }
+        return Integer.parseInt(text);
+    }
+
+    /** Of what can be reached; who is beyond a partition cannot. */
+    private static double share(OverlayRound round) {
+        return round.possible() == 0 ? 1 : (double) Math.min(round.reached(), round.possible()) / round.possible();
+    }
+
+    private static Verdict atLeast(double share, List<OverlayRound> rounds) {
+        OverlayRound worst = rounds.getFirst();
+        for (OverlayRound round : rounds) {
+            worst = share(round) < share(worst) ? round : worst;
+        }
+        return new Verdict(
+                share(worst) >= share,
+                String.format(
+                        Locale.ROOT,
+                        "%d of %d in round %d, the least",
+                        worst.reached(),
+                        worst.possible(),
+                        worst.number()));
+    }
+
+    /** Rounds after the last event until all that can be reached is. */
+    private static Verdict healed(int most, OverlayScenario scenario, List<OverlayRound> rounds) {
+        int from = scenario.events().isEmpty() ? 0 : scenario.events().getLast().round() - 1;
+        int healed = from;
+        while (healed < rounds.size() && !rounds.get(healed).isWhole()) {
+            healed++;
+        }
+        return healed == rounds.size()
+                ? new Verdict(false, "not at all")
+                : new Verdict(healed - from <= most, healed - from + " rounds after the last event");
+    }
+}

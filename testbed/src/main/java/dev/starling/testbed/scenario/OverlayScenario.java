@@ -1,0 +1,150 @@
+package dev.starling.testbed.scenario;
+
+import dev.starling.testbed.overlay.OverlayControl;
+import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlaySettings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A run of an overlay to be made: rounds, what happens before some of them, what has to hold.
+ *
+ * @param name short, for lists
+ * @param about one sentence
+ * @param simulated whether it is made for virtual time; one that is not may run in either world
+ * @param lesson whether the page waits for the reader's hand before each event
+ * @param events in the order of their rounds
+ * @param checks what has to hold: the names and values of {@link OverlayChecks}
+ */
+public record OverlayScenario(
+        String name,
+        String about,
+        boolean simulated,
+        boolean lesson,
+        OverlayKind overlay,
+        int peers,
+        long seed,
+        int rounds,
+        List<Event> events,
+        SortedMap<String, String> checks) {
+    private static final int ROUNDS_MAX = 1000;
+    private static final int EVENTS_MAX = 1000;
+    private static final Set<String> KEYS =
+            Set.of("name", "about", "lesson", "world", "overlay", "peers", "seed", "rounds", "event", "checks");
+
+    /**
+     * Something that happens.
+     *
+     * @param round right before this one, from 1 on
+     * @param say for people, before it
+     * @param see what there was to be seen, behind it
+     * @param press what stands on the button that does it; empty for the line itself
+     */
+    public record Event(int round, String line, OverlayControl control, String say, String see, String press) {
+        /** One with captions alone. */
+        public Event(int round, String line, OverlayControl control, String say, String see) {
+            this(round, line, control, say, see, "");
+        }
+
+        /** One without a word. */
+        public Event(int round, String line, OverlayControl control) {
+            this(round, line, control, "", "");
+        }
+    }
+
+    /** One that runs by itself. */
+    public OverlayScenario(
+            String name,
+            String about,
+            boolean simulated,
+            OverlayKind overlay,
+            int peers,
+            long seed,
+            int rounds,
+            List<Event> events,
+            SortedMap<String, String> checks) {
+        this(name, about, simulated, false, overlay, peers, seed, rounds, events, checks);
+    }
+
+    /** Checks the bounds. */
+    public OverlayScenario {
+        events = List.copyOf(events);
+        if (rounds < 1 || rounds > ROUNDS_MAX || events.size() > EVENTS_MAX) {
+            throw new IllegalArgumentException("a scenario of an overlay has 1 to " + ROUNDS_MAX
+                    + " rounds and at most " + EVENTS_MAX + " events");
+        }
+        for (Event event : events) {
+            if (event.round < 1 || event.round > rounds) {
+                throw new IllegalArgumentException(
+                        "an event comes before a round from 1 to " + rounds + ", not " + event.round);
+            }
+        }
+    }
+
+    /** Whether a file describes one: it has the key {@code overlay}. */
+    public static boolean is(String text) {
+        return text.lines().anyMatch(line -> line.startsWith("overlay:"));
+    }
+
+    /**
+     * Reads one from YAML.
+     *
+     * @throws IllegalArgumentException that names the key, the value and what was expected
+     */
+    public static OverlayScenario parse(String text) {
+        JsonNode root = ScenarioFile.root(text);
+        ScenarioFile.known(root, KEYS, "");
+        OverlayKind overlay = OverlayKind.parse(ScenarioFile.text(root, "overlay", null));
+        List<Event> events = new ArrayList<>();
+        for (JsonNode node : ScenarioFile.list(root, "event", "- {round: 3, do: kill 30%}")) {
+            ScenarioFile.known(node, Set.of("round", "do", "say", "see", "press"), "event.");
+            String line = ScenarioFile.text(node, "do", null);
+            events.add(new Event(
+                    (int) number(node, "round", 0, ROUNDS_MAX),
+                    line,
+                    OverlayControl.parse(line),
+                    ScenarioFile.text(node, "say", ""),
+                    ScenarioFile.text(node, "see", ""),
+                    ScenarioFile.text(node, "press", "")));
+        }
+        events.sort(Comparator.comparingInt(Event::round));
+        SortedMap<String, String> checks =
+                new TreeMap<>(ScenarioFile.values(root.path("checks"), "checks", "reached-at-last: 1"));
+        checks.forEach(OverlayChecks::require);
+        return new OverlayScenario(
+                ScenarioFile.text(root, "name", null),
+                ScenarioFile.text(root, "about", ""),
+                ScenarioFile.world(root),
+                ScenarioFile.yes(root, "lesson", false),
+                overlay,
+                (int) number(root, "peers", 20, OverlaySettings.PEERS_MAX),
+                ScenarioFile.integer(root, "seed", 1),
+                (int) number(root, "rounds", 10, ROUNDS_MAX),
+                events,
+                checks);
+    }
+
+    private static long number(JsonNode node, String key, long otherwise, long most) {
+        long number = ScenarioFile.integer(node, key, otherwise);
+        if (number < 1 || number > most) {
+            throw new IllegalArgumentException("the key \"" + key + "\" wants 1 to " + most + ", not " + number);
+        }
+        return number;
+    }
+
+    /** The same with another seed. */
+    public OverlayScenario seed(long value) {
+        return new OverlayScenario(name, about, simulated, lesson, overlay, peers, value, rounds, events, checks);
+    }
+
+    /** What the job needs to know. */
+    public OverlaySettings settings(boolean inSimulation) {
+        OverlaySettings settings = OverlaySettings.of(overlay, peers, seed);
+        return inSimulation ? settings.simulated() : settings;
+    }
+}

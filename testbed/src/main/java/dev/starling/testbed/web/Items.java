@@ -1,0 +1,125 @@
+package dev.starling.testbed.web;
+
+import dev.starling.testbed.observe.Observation;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Published items and who has them. An item is for those who were there when it was published: newcomers who hear of it later
+ * are counted apart, and whoever is killed before is no longer waited for. Not safe for threads.
+ */
+final class Items {
+    private static final int SHOWN_MAX = 64;
+    private static final int KEPT_MAX = 2048;
+    /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
+    private static final int EARLY_MAX = 64;
+
+    /** One published item. */
+    static final class Item {
+        final String id;
+        final int from;
+        final String text;
+        final long publishedNs;
+        final Delays delays = new Delays();
+        /** Whom it is for and who has not got it. */
+        final BitSet waiting;
+
+        int of;
+        int later;
+        boolean changed = true;
+
+        Item(Observation.Published published, BitSet present) {
+            id = published.item();
+            from = published.peer();
+            text = published.text();
+            publishedNs = published.timeNs();
+            waiting = (BitSet) present.clone();
+            if (from >= 0) {
+                waiting.clear(from);
+            }
+            of = waiting.cardinality();
+        }
+    }
+
+    private final BitSet present = new BitSet();
+    private final Map<Integer, Integer> missing = new TreeMap<>();
+    private final LinkedHashMap<String, Item> items = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Item> eldest) {
+            return size() > KEPT_MAX;
+        }
+    };
+    private final LinkedHashMap<String, List<Observation.Delivered>> early = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, List<Observation.Delivered>> eldest) {
+            return size() > EARLY_MAX;
+        }
+    };
+
+    Items() {}
+
+    /** The latest ones, the oldest of them first. */
+    List<Item> latest() {
+        return items.values().stream()
+                .skip(Math.max(0, items.size() - SHOWN_MAX))
+                .toList();
+    }
+
+    /** How many items each peer lacks that were published while it was there; those who have all are left out. */
+    Map<Integer, Integer> missing() {
+        return missing;
+    }
+
+    void joined(int peer) {
+        present.set(peer);
+    }
+
+    void left(int peer) {
+        if (peer < 0 || !present.get(peer)) {
+            return;
+        }
+        present.clear(peer);
+        missing.remove(peer);
+        for (Item item : items.values()) {
+            if (item.waiting.get(peer)) {
+                item.waiting.clear(peer);
+                item.of--;
+                item.changed = true;
+            }
+        }
+    }
+
+    void published(Observation.Published published) {
+        Item item = new Item(published, present);
+        items.put(item.id, item);
+        item.waiting.stream().forEach(peer -> missing.merge(peer, 1, Integer::sum));
+        List<Observation.Delivered> before = early.remove(item.id);
+        if (before != null) {
+            before.forEach(this::delivered);
+        }
+    }
+
+    void delivered(Observation.Delivered delivered) {
+        Item item = items.get(delivered.item());
+        int peer = delivered.peer();
+        if (item == null) {
+            early.computeIfAbsent(delivered.item(), id -> new ArrayList<>()).add(delivered);
+        } else if (peer >= 0 && item.waiting.get(peer)) {
+            item.waiting.clear(peer);
+            item.delays.add(Math.max(0, delivered.timeNs() - item.publishedNs));
+            item.changed = true;
+            missing.computeIfPresent(peer, (number, count) -> count == 1 ? null : count - 1);
+        } else if (peer != item.from) {
+            item.later++;
+            item.changed = true;
+        }
+    }
+}

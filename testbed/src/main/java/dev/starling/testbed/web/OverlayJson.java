@@ -1,0 +1,71 @@
+package dev.starling.testbed.web;
+
+import dev.starling.testbed.overlay.OverlayPicture;
+import dev.starling.testbed.overlay.OverlayPicture.Node;
+import dev.starling.testbed.overlay.OverlayPicture.Step;
+import dev.starling.testbed.overlay.OverlayPicture.Walk;
+import dev.starling.testbed.overlay.OverlayRound;
+import java.util.List;
+import tools.jackson.core.JsonGenerator;
+
+/** A picture of an overlay as its page reads it: rows in place of objects where there are many. */
+final class OverlayJson {
+    private static final int ROUNDS_MAX = 60;
+
+    private OverlayJson() {}
+
+    static byte[] event(String command, String scenario, OverlayPicture picture) {
+        return JsonBytes.object(json -> {
+            json.writeStringProperty("type", "overlay");
+            json.writeStringProperty("world", picture.world());
+            json.writeStringProperty("overlay", picture.kind().toString());
+            json.writeStringProperty("command", command);
+            json.writeStringProperty("scenario", scenario);
+            json.writeNumberProperty("timeMs", picture.timeMs());
+            json.writeStringProperty("cut", picture.cut());
+            JsonBytes.array(json, "peers", () -> {
+                for (Node peer : picture.peers()) {
+                    JsonBytes.row(json, peer.number(), peer.place(), peer.hostile(), peer.score());
+                }
+            });
+            JsonBytes.array(
+                    json, "links", () -> picture.links().forEach(link -> JsonBytes.row(json, link.low(), link.high())));
+            JsonBytes.array(json, "walks", () -> picture.walks().forEach(walk -> walk(json, walk)));
+            List<OverlayRound> rounds = picture.rounds();
+            JsonBytes.array(json, "rounds", () -> {
+                for (OverlayRound round : rounds.subList(Math.max(0, rounds.size() - ROUNDS_MAX), rounds.size())) {
+                    JsonBytes.row(
+                            json,
+                            round.number(),
+                            round.event(),
+                            round.alive(),
+                            round.wanted(),
+                            round.possible(),
+                            round.reached(),
+                            round.hopsMax(),
+                            round.latencyMsP50(),
+                            round.latencyMsMax(),
+                            round.messages(),
+                            round.duplicates());
+                }
+            });
+        });
+    }
+
+    private static void walk(JsonGenerator json, Walk walk) {
+        json.writeStartObject();
+        json.writeNumberProperty("number", walk.number());
+        json.writeNumberProperty("from", walk.from());
+        json.writeStringProperty("what", walk.what());
+        json.writeName("target");
+        JsonBytes.value(json, walk.target());
+        json.writeBooleanProperty("done", walk.done());
+        json.writeStringProperty("outcome", JsonBytes.text(walk.outcome()));
+        JsonBytes.array(json, "steps", () -> {
+            for (Step step : walk.steps()) {
+                JsonBytes.row(json, step.afterMs(), step.from(), step.to(), step.hops(), step.bits());
+            }
+        });
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,92 @@
+package dev.starling.testbed.web;
+
+import dev.starling.net.web.LocalServer;
+import dev.starling.net.web.Site;
+import dev.starling.net.web.Token;
+import dev.starling.net.web.WebAnswer;
+import dev.starling.net.web.WebRequest;
+import dev.starling.testbed.overlay.Onlooker;
+import dev.starling.testbed.overlay.OverlayPicture;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Serves the page of an overlay that is up, on this machine's loopback: its peers by their keys, the hops of lookups and the ways of
+ * messages as they happen, and the controls.
+ */
+public final class OverlayPage implements Onlooker, AutoCloseable {
+    private static final int BODY_BYTES_MAX = 1 << 12;
+
+    private final OverlayStage stage;
+    private final StaticFiles files = new StaticFiles();
+    private final String token = Token.random();
+    private final LocalServer server;
+
+    private OverlayPage(int port, String command, Function<String, CompletableFuture<String>> controls)
+            throws IOException {
+        stage = new OverlayStage(command, controls, Optional.empty());
+        Site site = this::answer;
+        server = LocalServer.open(new LocalServer.Settings("localhost", port, token, BODY_BYTES_MAX), site);
+    }
+
+    /**
+     * Begins to serve.
+     *
+     * @param port 0 for any that is free, −1 for the usual one or the next
+     * @param command the line that starts the run
+     * @param controls takes lines as {@link dev.starling.testbed.overlay.OverlayControl} reads them; says what was done, or fails with the
+     *     reason
+     * @throws LocalServer.PortTaken when somebody else listens there
+     */
+    public static OverlayPage open(int port, String command, Function<String, CompletableFuture<String>> controls)
+            throws IOException {
+        return port < 0
+                ? PageServer.atUsualPort(usual -> new OverlayPage(usual, command, controls))
+                : new OverlayPage(port, command, controls);
+    }
+
+    /** The address to open, with the token in its fragment, which browsers send to nobody. */
+    public String url() {
+        return "http://localhost:" + port() + "/#token=" + token;
+    }
+
+    /** Where it listens. */
+    public int port() {
+        return server.port();
+    }
+
+    @Override
+    public boolean isThere() {
+        return stage.isThere();
+    }
+
+    @Override
+    public void sees(OverlayPicture picture) {
+        stage.sees(picture);
+    }
+
+    private WebAnswer answer(WebRequest request) {
+        boolean post = request.method().equals("POST");
+        return switch (request.path()) {
+            case "/api/events" -> post ? notThere() : new WebAnswer.Events(stage::join);
+            case "/api/control" -> post ? stage.control(request) : notThere();
+            default -> post ? notThere() : file(request.path());
+        };
+    }
+
+    private WebAnswer file(String path) {
+        return files.file(path.equals("/") ? "/overlay.html" : path).orElseGet(OverlayPage::notThere);
+    }
+
+    private static WebAnswer notThere() {
+        return WebAnswer.refusal(404, "there is no such page");
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        stage.close();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.starling.testbed.web;
+
+import dev.starling.net.web.EventStream;
+import dev.starling.net.web.WebAnswer;
+import dev.starling.net.web.WebRequest;
+import dev.starling.testbed.overlay.Onlooker;
+import dev.starling.testbed.overlay.OverlayPicture;
+import dev.starling.testbed.scenario.OverlayScenario;
+import dev.starling.testbed.scenario.OverlayScenarioRun;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An overlay as pages see it: what it looks like now, for as many readers as there are, and what they ask of it. */
+public final class OverlayStage implements Onlooker, AutoCloseable {
+    private static final long CONTROL_SECONDS_MAX = 60;
+
+    private final String command;
+    private final Function<String, CompletableFuture<String>> controls;
+    private final Optional<OverlayScenario> scenario;
+    private final List<EventStream> readers = new CopyOnWriteArrayList<>();
+    private volatile @Nullable OverlayPicture latest;
+
+    /**
+     * One that nobody looks at yet.
+     *
+     * @param command the line that starts the run
+     * @param controls takes lines as {@link dev.starling.testbed.overlay.OverlayControl} reads them; says what was done, or fails with the
+     *     reason
+     * @param scenario that is played
+     */
+    public OverlayStage(
+            String command, Function<String, CompletableFuture<String>> controls, Optional<OverlayScenario> scenario) {
+        this.command = command;
+        this.controls = controls;
+        this.scenario = scenario;
+    }
+
+    @Override
+    public boolean isThere() {
+        readers.removeIf(EventStream::closed);
+        return !readers.isEmpty() || latest == null;
+    }
+
+    @Override
+    public void sees(OverlayPicture picture) {
+        latest = picture;
+        byte[] event = event(picture);
+        readers.removeIf(reader -> !reader.send(event));
+    }
+
+    /** Nothing more is shown to those who look, and they are somebody else's. */
+    List<EventStream> leave() {
+        List<EventStream> all = List.copyOf(readers);
+        readers.clear();
+        return all;
+    }
+
+    private byte[] event(OverlayPicture picture) {
+        return OverlayJson.event(command, scenario.map(OverlayScenario::name).orElse(""), picture);
+    }
+
+    void join(EventStream reader) {
+        OverlayPicture known = latest;
+        if (known != null) {
+            reader.send(event(known));
+        }
+        readers.add(reader);
+    }
+
+    /** How the checks of the scenario stand. */
+    byte[] checks() {
+        OverlayPicture known = latest;
+        return ScenariosJson.checks(
+                known == null || known.rounds().isEmpty()
+                        ? Map.of()
+                        : scenario.map(played -> OverlayScenarioRun.verdicts(played, known.rounds()))
+                                .orElse(Map.of()));
+    }
+
+    WebAnswer control(WebRequest request) {
+        try {
+            String line = JsonBytes.field(request.body(), "command");
+            return said(true, controls.apply(line).get(CONTROL_SECONDS_MAX, TimeUnit.SECONDS));
+        } catch (IllegalArgumentException e) {
+            return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
+        } catch (ExecutionException e) {
+            Throwable why = e.getCause() == null ? e : e.getCause();
+            return said(false, String.valueOf(why.getMessage()));
+        } catch (TimeoutException e) {
+            return WebAnswer.refusal(504, "not done within " + CONTROL_SECONDS_MAX + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return WebAnswer.refusal(503, "the testbed has ended");
+        }
+    }
+
+    private static WebAnswer said(boolean ok, String text) {
+        return WebAnswer.json(JsonBytes.object(json -> {
+            json.writeBooleanProperty("ok", ok);
+            json.writeStringProperty("text", text);
+        }));
+    }
+
+    @Override
+    public void close() {
+        readers.forEach(EventStream::close);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.starling.testbed.web;
+
+import static dev.starling.testbed.web.JsonBytes.array;
+
+import dev.starling.testbed.check.Verdict;
+import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.scenario.OverlayScenario;
+import dev.starling.testbed.scenario.Scenario;
+import dev.starling.testbed.scenario.ScenarioFile;
+import dev.starling.testbed.scenario.ScenarioLibrary;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+
+/** The scenarios that come along, and how the checks of one stand. */
+final class ScenariosJson {
+    private ScenariosJson() {}
+
+    static byte[] all() {
+        List<Scenario> scenarios = ScenarioLibrary.NAMES.stream()
+                .map(name -> ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow()))
+                .toList();
+        List<OverlayScenario> overlays = ScenarioLibrary.OVERLAYS.stream()
+                .map(name -> OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow()))
+                .toList();
+        return JsonBytes.object(json -> array(json, "scenarios", () -> {
+            scenarios.forEach(each -> scenario(json, each));
+            overlays.forEach(each -> scenario(json, each));
+        }));
+    }
+
+    /** Of an overlay: its steps come before rounds, not at times. */
+    private static void scenario(JsonGenerator json, OverlayScenario scenario) {
+        json.writeStartObject();
+        json.writeStringProperty("name", scenario.name());
+        json.writeStringProperty("about", scenario.about());
+        json.writeBooleanProperty("lesson", scenario.lesson());
+        json.writeNumberProperty("peers", scenario.peers());
+        json.writeStringProperty("overlay", scenario.overlay().toString());
+        array(
+                json,
+                "steps",
+                () -> scenario.events().forEach(event -> {
+                    json.writeStartObject();
+                    json.writeNumberProperty("round", event.round());
+                    said(json, event.line(), event.say(), event.see(), event.press());
+                    json.writeEndObject();
+                }));
+        array(json, "checks", () -> scenario.checks().keySet().forEach(json::writeString));
+        json.writeEndObject();
+    }
+
+    private static void said(JsonGenerator json, String line, String say, String see, String press) {
+        json.writeStringProperty("do", line);
+        json.writeStringProperty("say", say);
+        json.writeStringProperty("see", see);
+        json.writeStringProperty("press", press);
+    }
+
+    private static void scenario(JsonGenerator json, Scenario scenario) {
+        json.writeStartObject();
+        json.writeStringProperty("name", scenario.name());
+        json.writeStringProperty("about", scenario.about());
+        json.writeBooleanProperty("lesson", scenario.lesson());
+        json.writeNumberProperty("peers", scenario.peers());
+        json.writeStringProperty("transport", scenario.transport().toString());
+        array(
+                json,
+                "steps",
+                () -> scenario.events().forEach(event -> {
+                    json.writeStartObject();
+                    json.writeNumberProperty("atMs", event.at().toMillis());
+                    said(json, ControlText.format(event.control()), event.say(), event.see(), event.press());
+                    json.writeStringProperty("show", event.show());
+                    json.writeEndObject();
+                }));
+        array(json, "checks", () -> scenario.checks().keySet().forEach(json::writeString));
+        json.writeEndObject();
+    }
+
+    static byte[] checks(Map<String, Verdict> checks) {
+        return JsonBytes.object(json -> array(
+                json,
+                "checks",
+                () -> checks.forEach((name, verdict) -> JsonBytes.row(json, name, verdict.held(), verdict.detail()))));
+    }
+}

@@ -1,0 +1,168 @@
+// Two messages side by side, each in its own network, at the same time since they were published.
+import { kept } from './kept.js';
+import { theme, applyTheme, colour, hopColour } from './colours.js';
+import { element, table } from './tables.js';
+
+const $ = id => document.getElementById(id);
+const LASTS_MS = 8000;
+const BEND = 2; // Most happens at the beginning: there time passes slowly, in the pictures and in the curves.
+const SIDES = { left: 'accent', right: 'warm' };
+const runs = kept();
+const shown = {};
+let playing = null;
+
+applyTheme(theme());
+
+const millis = value => value >= 100 ? `${value.toFixed(0)} ms` : `${value.toFixed(2)} ms`;
+const last = run => Math.max(0, ...run.hops.map(hop => hop[3]));
+const longest = () => Math.max(.001, ...Object.values(shown).map(({ run }) => last(run)));
+
+function choose(side, index) {
+  shown[side]?.worker.terminate();
+  const run = runs[index];
+  const worker = new Worker('/layout-worker.js');
+  const now = shown[side] = { run, worker, places: new Map(), had: new Map(run.hops.map(hop => [hop[0], hop])) };
+  worker.onmessage = ({ data }) => {
+    for (let i = 0; i < data.positions.length; i += 3) {
+      now.places.set(data.positions[i], [data.positions[i + 1], data.positions[i + 2]]);
+    }
+    draw();
+  };
+  const numbers = [...new Set([...run.peers, ...run.links.flat()])];
+  worker.postMessage({ numbers, links: run.links, parts: numbers.map(() => 0), round: run.round ? run.peers.filter(number => number >= 0) : null, weak: 3 / Math.max(8, numbers.length) });
+  numberTable();
+  draw();
+}
+
+function drawSide(side, atMs) {
+  const { run, places, had } = shown[side];
+  const canvas = $(side);
+  const ratio = devicePixelRatio || 1;
+  const { clientWidth: width, clientHeight: height } = canvas;
+  if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(height * ratio)) {
+    canvas.width = Math.round(width * ratio);
+    canvas.height = Math.round(height * ratio);
+  }
+  const context = canvas.getContext('2d');
+  context.setTransform(ratio, 0, 0, ratio, 0, 0);
+  context.clearRect(0, 0, width, height);
+  if (!places.size) {
+    return;
+  }
+  const [x0, x1] = d3.extent([...places.values()], place => place[0]);
+  const [y0, y1] = d3.extent([...places.values()], place => place[1]);
+  const scale = Math.min(5, .9 * Math.min(width / (x1 - x0 + 20), height / (y1 - y0 + 20)));
+  const at = number => { const [x, y] = places.get(number); return [width / 2 + (x - (x0 + x1) / 2) * scale, height / 2 + (y - (y0 + y1) / 2) * scale]; };
+  const line = (pairs, style, thick, alpha) => {
+    context.globalAlpha = alpha;
+    context.strokeStyle = style;
+    context.lineWidth = thick;
+    context.beginPath();
+    pairs.filter(([one, other]) => places.has(one) && places.has(other)).forEach(([one, other]) => { context.moveTo(...at(one)); context.lineTo(...at(other)); });
+    context.stroke();
+    context.globalAlpha = 1;
+  };
+  line(run.links, colour('faint'), .8, Math.max(.12, Math.min(.6, 200 / run.links.length)));
+  const came = run.hops.filter(hop => hop[3] <= atMs);
+  line(came.map(([to, from]) => [from, to]), colour('text'), 2, .75);
+  const r = Math.max(1.5, Math.min(9, 4 * Math.sqrt(scale), 90 / Math.sqrt(places.size)));
+  for (const number of places.keys()) {
+    const hop = had.get(number);
+    context.fillStyle = number === run.from ? colour('text') : number < 0 ? colour('blue') : hop && hop[3] <= atMs ? hopColour(Math.max(1, hop[2])) : colour('faint');
+    context.beginPath();
+    context.arc(...at(number), number === run.from ? r * 1.5 : r, 0, 2 * Math.PI);
+    context.fill();
+  }
+  const count = came.filter(([to]) => to >= 0).length;
+  $(side + '-says').textContent = `“${run.text.slice(0, 40)}” has reached ${count} of ${run.of}`;
+}
+
+function drawCurves(atMs) {
+  const width = $('curves').clientWidth;
+  const height = 130;
+  const x = d3.scalePow([0, longest()], [44, width - 28]).exponent(1 / BEND);
+  const y = d3.scaleLinear([0, 100], [height - 22, 8]);
+  const svg = d3.create('svg').attr('viewBox', `0 0 ${width} ${height}`).attr('role', 'img').attr('aria-label', 'How many have it over time; the table below has the numbers');
+  for (const share of [0, 50, 100]) {
+    svg.append('path').attr('d', `M44 ${y(share)}H${width - 12}`).attr('stroke', colour('line'));
+    svg.append('text').attr('x', 38).attr('y', y(share) + 4).attr('text-anchor', 'end').text(share + ' %');
+  }
+  x.ticks(6).forEach(tick => svg.append('text').attr('x', x(tick)).attr('y', height - 6).attr('text-anchor', 'middle').text(tick + ' ms'));
+  for (const [side, name] of Object.entries(SIDES)) {
+    const { run } = shown[side];
+    const times = run.hops.filter(([to]) => to >= 0).map(hop => hop[3]).sort((a, b) => a - b);
+    svg.append('path').attr('fill', 'none').attr('stroke', colour(name)).attr('stroke-width', 2.5)
+      .attr('d', d3.line().curve(d3.curveStepAfter)([[x(0), y(0)], ...times.map((time, index) => [x(time), y(100 * (index + 1) / Math.max(1, run.of))])]));
+  }
+  svg.append('path').attr('d', `M${x(atMs)} 4V${height - 20}`).attr('stroke', colour('text'));
+  $('curves').replaceChildren(svg.node());
+}
+
+function numberTable() {
+  if (!shown.left || !shown.right) {
+    return;
+  }
+  const quantile = (run, share) => { const times = run.hops.filter(([to]) => to >= 0).map(hop => hop[3]).sort((a, b) => a - b); return times.length ? millis(times[Math.min(times.length - 1, Math.floor(share * times.length))]) : '–'; };
+  const rows = [
+    ['reached', run => `${run.hops.filter(([to]) => to >= 0).length} of ${run.of}`], ['half of them after', run => quantile(run, .5)], ['95 % after', run => quantile(run, .95)],
+    ['the last after', run => quantile(run, 1)], ['hops at most', run => Math.max(0, ...run.hops.map(hop => hop[2])) || '–'], ['messages for it', run => run.messages ?? '–'],
+  ];
+  $('numbers').replaceChildren(table('', [['what', row => row[0]], ['left', row => row[1](shown.left.run), true], ['right', row => row[1](shown.right.run), true]], rows));
+}
+
+function draw() {
+  if (!shown.left || !shown.right) {
+    return;
+  }
+  const atMs = Number($('at').value) ** BEND * longest();
+  drawSide('left', atMs);
+  drawSide('right', atMs);
+  drawCurves(atMs);
+  $('now').textContent = millis(atMs);
+  $('at').setAttribute('aria-valuetext', millis(atMs));
+}
+
+function frame(wallMs) {
+  if (playing !== null) {
+    const share = Math.min(1, (wallMs - playing) / LASTS_MS);
+    $('at').value = String(Math.max(0, share));
+    draw();
+    if (share === 1) {
+      play();
+    }
+  }
+  requestAnimationFrame(frame);
+}
+
+function play() {
+  playing = playing === null ? performance.now() : null;
+  $('play').textContent = playing === null ? '▶' : '❚❚';
+  $('play').setAttribute('aria-label', playing === null ? 'Play' : 'Stop');
+}
+
+$('play').addEventListener('click', play);
+$('at').addEventListener('input', () => { playing = null; draw(); });
+addEventListener('resize', draw);
+$('theme').addEventListener('click', () => {
+  const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
+  localStorage.setItem('starling-theme', other);
+  applyTheme(other);
+  draw();
+});
+
+if (runs.length) {
+  for (const [side, index] of [['left', Math.max(0, runs.length - 2)], ['right', runs.length - 1]]) {
+    const select = $(side + '-which');
+    select.append(...runs.map((run, number) => new Option(run.title, String(number))));
+    select.value = String(index);
+    select.addEventListener('change', () => choose(side, Number(select.value)));
+    choose(side, index);
+  }
+  requestAnimationFrame(frame);
+  if (!matchMedia('(prefers-reduced-motion: reduce)').matches) {
+    play();
+  }
+} else {
+  $('none').hidden = false;
+  $('sides').replaceChildren(element('span'));
+}

@@ -1,0 +1,258 @@
+// The page of a job: each input a square, who has it, who computes and is trusted, and where two differ.
+import { follow, get } from './api.js';
+import { theme, applyTheme, colour } from './colours.js';
+import { element, table, whileOpen } from './tables.js';
+
+const $ = id => document.getElementById(id);
+const OWN = 'here';
+const GAP = 1;
+
+/** Letters of stages: their colour and what they mean. */
+const STAGES = {
+  w: ['line', 'waits'],
+  l: ['blue', 'is computed'],
+  a: ['violet', 'has an answer that another has to confirm'],
+  x: ['warm', 'two differ'],
+  d: ['accent', 'done'],
+  g: ['bad', 'given up'],
+};
+
+/** What was told last. */
+let now = null;
+/** When something was told first, and how much was done then: how fast it goes is known from there. */
+let first = null;
+/** The worker whose inputs are marked. */
+let marked = '';
+let grid = { columns: 1, size: 1, left: 0, top: 0 };
+
+applyTheme(theme());
+
+const whom = peer => peer === OWN ? 'this computer' : '…' + peer.slice(-8);
+const count = (number, one, many = one + 's') => `${number} ${number === 1 ? one : many}`;
+
+// ---- the squares
+
+/** The largest squares for which there is room. */
+function fit(places, width, height) {
+  let columns = Math.max(1, Math.ceil(Math.sqrt(places * width / height)));
+  let size = Math.min(width / columns, height / Math.ceil(places / columns));
+  while (Math.ceil(places / (columns + 1)) > 0 && Math.min(width / (columns + 1), height / Math.ceil(places / (columns + 1))) > size) {
+    size = Math.min(width / ++columns, height / Math.ceil(places / columns));
+  }
+  size = Math.min(size, 34);
+  columns = Math.max(1, Math.min(places, Math.floor(width / size)));
+  return { columns, size };
+}
+
+function draw() {
+  if (!now) {
+    return;
+  }
+  const box = $('units');
+  const ratio = devicePixelRatio || 1;
+  const { clientWidth: width, clientHeight: height } = box;
+  box.width = Math.round(width * ratio);
+  box.height = Math.round(height * ratio);
+  const pen = box.getContext('2d');
+  pen.setTransform(ratio, 0, 0, ratio, 0, 0);
+  const edge = 14;
+  grid = { ...fit(now.stages.length, width - 2 * edge, height - 2 * edge), left: edge, top: edge };
+  const side = Math.max(1, grid.size - (grid.size > 4 ? 2 * GAP : 0));
+  const place = index => [grid.left + (index % grid.columns) * grid.size, grid.top + Math.floor(index / grid.columns) * grid.size];
+  for (const [letter, [name]] of Object.entries(STAGES)) {
+    pen.fillStyle = colour(name);
+    for (let index = now.stages.indexOf(letter); index >= 0; index = now.stages.indexOf(letter, index + 1)) {
+      pen.fillRect(...place(index), side, side);
+    }
+  }
+  pen.strokeStyle = colour('text');
+  pen.lineWidth = 2;
+  for (const [unit, , worker] of now.held) {
+    if (worker === marked) {
+      const [x, y] = place(Math.floor(unit / now.each));
+      pen.strokeRect(x, y, side, side);
+    }
+  }
+  $('units-alt').textContent = `${now.done} of ${now.units} done, ${count(now.held.length, 'input')} being computed, ${now.givenUp} given up.`;
+}
+
+/** The first input of the square under the pointer, or −1. */
+function under(event) {
+  const column = Math.floor((event.offsetX - grid.left) / grid.size);
+  const index = Math.floor((event.offsetY - grid.top) / grid.size) * grid.columns + column;
+  return now && column >= 0 && column < grid.columns && index >= 0 && index < now.stages.length ? index : -1;
+}
+
+// ---- one input
+
+/** The input that was chosen, as it was told last. */
+let chosen = null;
+
+async function choose(unit) {
+  try {
+    chosen = await get('/api/unit/' + unit);
+    show(chosen);
+  } catch (problem) {
+    $('unit').replaceChildren(element('p', problem.message, 'hint'));
+  }
+}
+
+/** What was chosen may have gone on. */
+function chooseAgain() {
+  const stage = now.each === 1 && chosen ? now.stages[chosen.unit] : chosen?.stage;
+  if (stage !== chosen?.stage) {
+    chosen = { ...chosen, stage, holders: [] };
+    show(chosen);
+    if (!now.over) {
+      choose(chosen.unit);
+    }
+  }
+}
+
+function show(seen) {
+  const list = element('dl');
+  const row = (title, text) => list.append(element('dt', title), element('dd', text));
+  row('input', seen.name);
+  row('state', STAGES[seen.stage][1]);
+  if (seen.problem) {
+    row('why', seen.problem);
+  }
+  seen.holders.forEach(peer => row('computes', whom(peer)));
+  const said = { accepted: 'is right', another: 'says something else', open: 'has answered' };
+  seen.answers.forEach(([peer, what]) => row(said[what], whom(peer)));
+  $('unit').replaceChildren(list);
+}
+
+// ---- words
+
+function head() {
+  const chip = (...parts) => {
+    const made = element('span', '', 'chip');
+    made.append(...parts);
+    return made;
+  };
+  const seconds = (performance.now() - first.at) / 1000;
+  const rate = (now.done - first.done) / seconds;
+  const left = (now.units - now.done - now.givenUp) / rate;
+  const helpers = now.workers.filter(([peer, here]) => here && peer !== OWN).length;
+  $('title').textContent = now.title;
+  document.title = `${Math.floor(100 * now.done / Math.max(1, now.units))} % ${now.title}`;
+  $('run').replaceChildren(
+    chip(element('b', `${now.done} of ${now.units}`), ' done'),
+    ...(now.givenUp ? [chip(element('b', String(now.givenUp)), ' given up')] : []),
+    chip(element('b', String(helpers)), helpers === 1 ? ' helper' : ' helpers'),
+    ...(now.done ? [chip(element('b', (now.computations / now.done).toFixed(2)), ' computations each')] : []),
+    ...(now.over ? [chip(element('b', now.done === now.units ? 'all done' : 'ended'))] : seconds > 5 && rate > 0 ? [chip('about ', element('b', duration(left)), ' left')] : []));
+  $('each').textContent = now.each > 1 ? `A square is ${now.each} inputs.` : '';
+  $('invitation').textContent = now.invitation;
+}
+
+const duration = seconds => seconds < 90 ? `${Math.ceil(seconds)} s` : seconds < 5400 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+
+function workers() {
+  const held = new Map();
+  now.held.forEach(([, , worker]) => held.set(worker, (held.get(worker) ?? 0) + 1));
+  const all = now.workers.reduce((sum, worker) => sum + worker[2], 0);
+  const box = $('workers');
+  const rows = now.workers.toSorted((a, b) => b[2] - a[2]).slice(0, 200);
+  while (box.children.length > rows.length) {
+    box.lastChild.remove();
+  }
+  rows.forEach(([peer, here, credit, trusted, caught], index) => {
+    const button = box.children[index] ?? box.appendChild(element('button'));
+    button.type = 'button';
+    button.className = caught ? 'caught' : here ? '' : 'gone';
+    button.title = peer;
+    const state = caught ? 'was wrong: nothing of it counts' : !here ? 'has gone' : trusted ? 'trusted' : 'has to be confirmed';
+    const text = [whom(peer), `${Math.round(100 * credit / Math.max(1, all))} % of the work`, state, 'has ' + count(held.get(peer) ?? 0, 'input')];
+    if (button.dataset.text !== text.join()) {
+      button.dataset.text = text.join();
+      button.replaceChildren(element('b', text[0]), element('span', text[1]), element('small', text[2]), element('small', text[3]));
+    }
+    button.setAttribute('aria-pressed', String(peer === marked));
+    button.onclick = () => { marked = marked === peer ? '' : peer; workers(); draw(); };
+  });
+}
+
+const TOLD = {
+  DISPUTED: (unit, worker) => `Two differ about ${unit}.`,
+  CAUGHT: (unit, worker) => `${whom(worker)} was wrong, and gets nothing more.`,
+  REOPENED: unit => `The answer to ${unit} does not count any more.`,
+  GIVEN_UP: unit => `Nobody came to an end with ${unit}.`,
+};
+
+function incidents() {
+  $('incidents').replaceChildren(...now.incidents.toReversed().map(([what, , name, worker]) => element('li', TOLD[what](name, worker))));
+  if (!now.incidents.length) {
+    $('incidents').replaceChildren(element('li', 'None.'));
+  }
+}
+
+const fillHeld = whileOpen($('held'), () => table('The longest first', [
+  ['input', held => held[1]], ['who', held => whom(held[2])], ['seconds', held => held[3], true],
+], now?.held ?? [], held => choose(held[0])));
+
+function legend() {
+  $('legend').replaceChildren(...Object.values(STAGES).map(([name, text]) => {
+    const made = element('span');
+    const key = element('i', '', 'key');
+    key.style.background = colour(name);
+    made.append(key, text);
+    return made;
+  }));
+}
+
+// ---- what comes in, and what is asked for
+
+function take(event) {
+  now = event;
+  first ??= { at: performance.now(), done: event.done };
+  head();
+  workers();
+  incidents();
+  chooseAgain();
+  fillHeld();
+  draw();
+  return now.over;
+}
+
+function otherTheme() {
+  const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
+  localStorage.setItem('starling-theme', other);
+  applyTheme(other);
+  legend();
+  draw();
+}
+
+$('theme').addEventListener('click', otherTheme);
+document.addEventListener('keydown', event => {
+  if (event.key === 't' && !event.ctrlKey && !event.metaKey && !event.altKey && event.target === document.body) {
+    otherTheme();
+  }
+});
+addEventListener('resize', draw);
+$('units').addEventListener('click', event => {
+  const index = under(event);
+  if (index >= 0) {
+    choose(index * now.each);
+  }
+});
+$('units').addEventListener('pointermove', event => {
+  const index = under(event);
+  $('hover').hidden = index < 0;
+  if (index >= 0) {
+    const unit = index * now.each;
+    const held = now.held.filter(each => Math.floor(each[0] / now.each) === index).slice(0, 5);
+    const which = now.each > 1 ? `inputs ${unit + 1} to ${Math.min(now.units, unit + now.each)}` : `input ${unit + 1}`;
+    $('hover').textContent = [`${which}: ${STAGES[now.stages[index]][1]}`, ...held.map(each => `${whom(each[2])}, for ${each[3]} s`)].join('\n');
+    $('hover').style.left = `${Math.min(event.offsetX + 14, $('units').clientWidth - 180)}px`;
+    $('hover').style.top = `${event.offsetY + 10}px`;
+  }
+});
+$('units').addEventListener('pointerleave', () => { $('hover').hidden = true; });
+legend();
+
+follow(take, state => {
+  $('connection').className = state === 'on' ? 'dot on' : 'dot off';
+  $('connection').textContent = { on: 'live', over: 'the job has ended', off: 'out of reach', ended: 'the command has ended', refused: 'wrong token: open the printed address' }[state];
+});

@@ -1,0 +1,174 @@
+// Lessons and scenarios, for the pages of testbeds and of overlays: a list to play from, captions, and checks.
+import { get, post } from './api.js';
+import { element } from './tables.js';
+
+const $ = id => document.getElementById(id);
+const CHECK_MS = 1500;
+let all = [];
+let playing = null; // {scenario, step, done}
+let asked = 0;
+let checks = [];
+let tools = {}; // {send, toast} of the page, and {show} where it has views
+
+/** What checks are about, for those who read their names for the first time. */
+const HELD = {
+  coverage: 'each message reached all whom it had to', 'once-only': 'nobody was given one twice', 'delivered-within': 'everything came in time',
+  causality: 'nothing arrived that was not sent', 'cuts-hold': 'nothing came through the cut', parts: 'the network hangs together', peers: 'everybody is there who should be',
+  'pings-answered': 'questions were answered', reached: 'all was found that could be', 'reached-at-last': 'in the end all is found that can be', 'healed-within': 'it recovered quickly',
+};
+
+export function teach(those) {
+  tools = those;
+}
+
+async function load() {
+  if (!all.length) {
+    all = (await get('/api/scenarios')).scenarios;
+  }
+  return all;
+}
+
+async function play(name) {
+  $('dialog-lessons').close();
+  try {
+    await post('/api/play', { scenario: name });
+    tools.toast('Its peers begin …');
+  } catch (problem) {
+    tools.toast(problem.message, false);
+  }
+}
+
+function line(scenario) {
+  const item = document.createElement('li');
+  const button = element('button', 'Play', scenario.lesson ? 'primary' : '');
+  button.type = 'button';
+  button.setAttribute('aria-label', 'Play ' + scenario.name);
+  button.addEventListener('click', () => play(scenario.name));
+  const text = document.createElement('div');
+  text.append(element('b', scenario.name.replace('lesson-', '')), element('p', `${scenario.about} ${scenario.peers} peers.`, 'hint'));
+  item.append(text, button);
+  return item;
+}
+
+export async function choose() {
+  try {
+    await load();
+    $('lessons').replaceChildren(...all.filter(each => each.lesson).map(line));
+    $('scenarios').replaceChildren(...all.filter(each => !each.lesson).map(line));
+    $('dialog-lessons').showModal();
+  } catch (problem) {
+    tools.toast(problem.message, false);
+  }
+}
+$('learn').addEventListener('click', choose);
+
+function button(text, action) {
+  const made = element('button', text, 'primary');
+  made.type = 'button';
+  made.addEventListener('click', action);
+  return made;
+}
+
+/** What a step does, in plain words; the line that does it, which can be typed as well, shows on top of it. */
+function doing(step) {
+  const made = button(step.press || step.do, act);
+  made.title = step.do;
+  return made;
+}
+
+/** Does what the step is about, when the reader says so. */
+async function act() {
+  const now = playing;
+  $('caption-buttons').replaceChildren(element('span', 'under way …', 'note'));
+  const command = now.scenario.steps[now.step].do;
+  if (command.startsWith('publish') && $('watch')?.checked === false) {
+    $('watch').click();
+  }
+  const answer = await tools.send(command);
+  if (playing === now) {
+    now.done = answer.ok;
+    if (now.done && now.scenario.steps[now.step].show) {
+      tools.show(now.scenario.steps[now.step].show);
+    }
+    show();
+  }
+}
+
+function next() {
+  playing.step++;
+  playing.done = false;
+  show();
+  $('caption-buttons').querySelector('button')?.focus();
+}
+
+/** The lesson at this step, or the scenario at this time. */
+function show() {
+  const { scenario, step, done } = playing;
+  const over = step >= scenario.steps.length;
+  $('caption').hidden = false;
+  $('caption-title').textContent = scenario.name.replace('lesson-', '') + (scenario.lesson && !over ? `, ${step + 1} of ${scenario.steps.length}` : '');
+  if (!scenario.lesson) {
+    $('caption-text').textContent = scenario.about;
+    $('caption-buttons').replaceChildren();
+  } else if (over) {
+    $('caption-text').textContent = 'That was all. What was checked meanwhile:';
+    const following = all.filter(each => each.lesson).find((each, index, lessons) => lessons[index - 1] === scenario);
+    $('caption-buttons').replaceChildren(...(following ? [button('Next lesson: ' + following.name.replace('lesson-', ''), () => play(following.name)), ' '] : []), button('All lessons', choose));
+  } else {
+    const now = scenario.steps[step];
+    $('caption-text').textContent = done ? now.see : now.say;
+    $('caption-buttons').replaceChildren(done ? button('Go on', next) : doing(now));
+  }
+  showChecks();
+  if (innerWidth <= 860) {
+    $('caption').scrollIntoView({ block: 'end' }); // Below the picture that it speaks of.
+  }
+}
+
+function showChecks() {
+  const shown = !playing.scenario.lesson || playing.step >= playing.scenario.steps.length;
+  $('caption-checks').replaceChildren(...(shown ? checks : []).map(([name, held, detail]) => {
+    const words = playing.scenario.lesson && HELD[name.split(' ')[0]];
+    const made = element('span', `${held ? '✓' : '✗'} ${words || name}`, held ? 'verdict' : 'verdict no');
+    made.title = words ? `${name}: ${detail}` : detail;
+    return made;
+  }));
+}
+
+async function check() {
+  asked = performance.now();
+  try {
+    checks = (await get('/api/checks')).checks;
+    if (playing) {
+      showChecks();
+    }
+  } catch {
+    // It is asked again soon.
+  }
+}
+
+$('caption-end').addEventListener('click', () => { playing = null; $('caption').hidden = true; });
+
+/** A run has begun, perhaps of a scenario. */
+export async function begun(name) {
+  playing = null;
+  checks = [];
+  $('caption').hidden = true;
+  if (name) {
+    const scenario = (await load()).find(each => each.name === name);
+    playing = scenario && { scenario, step: 0, done: false };
+    if (playing) {
+      if (scenario.lesson) {
+        tools.show?.('network');
+      }
+      show();
+    }
+  }
+}
+
+/** To be called now and then. */
+export function goesOn() {
+  if (playing && performance.now() - asked > CHECK_MS) {
+    check();
+  }
+}

@@ -1,0 +1,158 @@
+// Pictures of the views to keep: SVG, in which text stays text, and PNG at twice the size.
+
+const escape = text => String(text).replace(/[&<>"]/g, letter => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' })[letter]);
+const short = number => Math.round(number * 100) / 100;
+
+/** As much of a canvas's context as the views use, written down as SVG. */
+export class SvgContext {
+  constructor(width, height, ground) {
+    Object.assign(this, { width, height, parts: [`<rect width="100%" height="100%" fill="${ground}"/>`], path: '', dash: [], globalAlpha: 1, lineWidth: 1, fillStyle: '#000', strokeStyle: '#000', font: '11px sans-serif', textAlign: 'left' });
+  }
+
+  setTransform() {}
+  clearRect() {}
+  save() {}
+
+  clip() {
+    this.parts.push(`<clipPath id="frame"><path d="${this.path}"/></clipPath><g clip-path="url(#frame)">`);
+    this.clipped = true;
+  }
+
+  restore() {
+    if (this.clipped) {
+      this.parts.push('</g>');
+      this.clipped = false;
+    }
+  }
+
+  setLineDash(dash) { this.dash = dash; }
+  beginPath() { this.path = ''; }
+  moveTo(x, y) { this.path += `M${short(x)} ${short(y)}`; }
+  lineTo(x, y) { this.path += `L${short(x)} ${short(y)}`; }
+  closePath() { this.path += 'Z'; }
+  rect(x, y, width, height) { this.path += `M${short(x)} ${short(y)}h${short(width)}v${short(height)}h${short(-width)}Z`; }
+
+  arc(x, y, r) {
+    this.path += `M${short(x + r)} ${short(y)}a${r} ${r} 0 1 1 ${short(-2 * r)} 0a${r} ${r} 0 1 1 ${short(2 * r)} 0Z`;
+  }
+
+  stroke() {
+    if (this.path) {
+      const dash = this.dash.length ? ` stroke-dasharray="${this.dash.join(' ')}"` : '';
+      this.parts.push(`<path d="${this.path}" fill="none" stroke="${this.strokeStyle}" stroke-width="${this.lineWidth}" opacity="${short(this.globalAlpha)}"${dash}/>`);
+    }
+  }
+
+  fill() {
+    if (this.path) {
+      this.parts.push(`<path d="${this.path}" fill="${this.fillStyle}" opacity="${short(this.globalAlpha)}"/>`);
+    }
+  }
+
+  fillRect(x, y, width, height) {
+    this.parts.push(`<rect x="${short(x)}" y="${short(y)}" width="${short(width)}" height="${short(height)}" fill="${this.fillStyle}" opacity="${short(this.globalAlpha)}"/>`);
+  }
+
+  /** About as wide as letters are. */
+  measureText(text) { return { width: .56 * text.length * parseFloat(/[\d.]+(?=px)/.exec(this.font)) }; }
+
+  text(text, x, y, paint) {
+    const anchor = { center: 'middle', right: 'end' }[this.textAlign] ?? 'start';
+    this.parts.push(`<text x="${short(x)}" y="${short(y)}" text-anchor="${anchor}" style="font:${escape(this.font)}" ${paint}>${escape(text)}</text>`);
+  }
+
+  fillText(text, x, y) { this.text(text, x, y, `fill="${this.fillStyle}" opacity="${short(this.globalAlpha)}"`); }
+  strokeText(text, x, y) { this.text(text, x, y, `fill="none" stroke="${this.strokeStyle}" stroke-width="${this.lineWidth}"`); }
+
+  toString() {
+    return `<svg xmlns="http://www.w3.org/2000/svg" width="${this.width}" height="${this.height}" viewBox="0 0 ${this.width} ${this.height}">${this.parts.join('\n')}</svg>`;
+  }
+}
+
+/** Hands a file to the reader. */
+export function download(name, content, type) {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
+}
+
+/** A canvas twice as fine as the screen. */
+export function fineCanvas(width, height, ground) {
+  const canvas = document.createElement('canvas');
+  canvas.width = 2 * width;
+  canvas.height = 2 * height;
+  const context = canvas.getContext('2d');
+  context.fillStyle = ground;
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  return [canvas, context];
+}
+
+/** An element of SVG as it looks here, with the colours that the style sheet gives it. */
+export function standalone(svg, ground) {
+  const copy = svg.cloneNode(true);
+  const originals = [svg, ...svg.querySelectorAll('*')];
+  [copy, ...copy.querySelectorAll('*')].forEach((element, index) => {
+    const style = getComputedStyle(originals[index]);
+    for (const name of ['fill', 'stroke', 'stroke-width', 'font-size', 'font-family', 'text-anchor', 'opacity']) {
+      element.setAttribute(name, style.getPropertyValue(name));
+    }
+    element.removeAttribute('class');
+  });
+  copy.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
+  const rect = document.createElementNS('http://www.w3.org/2000/svg', 'rect');
+  Object.entries({ width: '100%', height: '100%', fill: ground }).forEach(([key, value]) => rect.setAttribute(key, value));
+  copy.prepend(rect);
+  return new XMLSerializer().serializeToString(copy);
+}
+
+function outline(element) {
+  const [x, y, width, height, r, x1, y1, x2, y2] = ['x', 'y', 'width', 'height', 'r', 'x1', 'y1', 'x2', 'y2'].map(name => Number(element.getAttribute(name)));
+  const path = new Path2D(element.getAttribute('d') ?? '');
+  if (element.tagName === 'rect') {
+    path.rect(x, y, width, height);
+  } else if (element.tagName === 'circle') {
+    path.arc(0, 0, r, 0, 2 * Math.PI);
+  } else if (element.tagName === 'line') {
+    path.moveTo(x1, y1);
+    path.lineTo(x2, y2);
+  }
+  return path;
+}
+
+/** An element of SVG, painted on a canvas: the page may load no images but its own. */
+export function painted(svg, ground) {
+  const [canvas, context] = fineCanvas(svg.clientWidth, svg.clientHeight, ground);
+  for (const element of svg.querySelectorAll('line, rect, path, circle, text')) {
+    const { fill, stroke, strokeWidth, fontSize, fontFamily, textAnchor } = getComputedStyle(element);
+    const { a, b, c, d, e, f } = element.getCTM();
+    context.setTransform(2 * a, 2 * b, 2 * c, 2 * d, 2 * e, 2 * f);
+    Object.assign(context, { fillStyle: fill, strokeStyle: stroke, lineWidth: parseFloat(strokeWidth), font: `${fontSize} ${fontFamily}`, textAlign: { middle: 'center', end: 'right' }[textAnchor] ?? 'left' });
+    if (element.tagName === 'text') {
+      context.fillText(element.textContent, Number(element.getAttribute('x')), Number(element.getAttribute('y')));
+      continue;
+    }
+    const path = outline(element);
+    if (fill !== 'none') {
+      context.fill(path);
+    }
+    if (stroke !== 'none') {
+      context.stroke(path);
+    }
+  }
+  return canvas;
+}
+
+/** Writes texts that come from left to right below each other, where there is room; whatever has none is left out. */
+export function inRows(count) {
+  const ends = new Array(count).fill(-Infinity);
+  return (context, text, x, y) => {
+    const row = ends.findIndex(end => end < x);
+    if (row >= 0) {
+      context.textAlign = 'left';
+      context.fillText(text, x, y + 12 * row);
+      ends[row] = x + context.measureText(text).width + 6;
+    }
+  };
+}

@@ -1,0 +1,93 @@
+// A run as one file: the page with all its parts, and what the testbed knows, so that it plays without both.
+import { live } from './store.js';
+import { get } from './api.js';
+
+const TRACES_MAX = 80;
+const PART = 20_000;
+
+async function file(path) {
+  const response = await fetch(path);
+  if (!response.ok) {
+    throw new Error(`${path} is not there any more`);
+  }
+  return response.text();
+}
+
+/** All that views ask a testbed for, at one moment. */
+async function knowledge() {
+  const overview = await get('/api/overview');
+  const history = [];
+  for (let from = 0; from < overview.next;) {
+    const part = await get(`/api/history?from=${from}&most=${Math.min(PART, overview.next - from)}`);
+    history.push(part);
+    from = part.next;
+  }
+  const answers = {};
+  for (const path of ['/api/traces', '/api/snapshots', '/api/scenarios', '/api/checks']) {
+    answers[path] = await get(path);
+  }
+  const ids = [...live.items.keys(), ...answers['/api/traces'].traces.map(([id]) => id)];
+  for (const id of [...new Set(ids)].slice(0, TRACES_MAX)) {
+    const path = '/api/trace/' + encodeURIComponent(id);
+    answers[path] = await get(path).catch(() => undefined);
+  }
+  answers['/api/traces'].traces = answers['/api/traces'].traces.filter(([id]) => answers['/api/trace/' + encodeURIComponent(id)]);
+  return { overview, history, answers };
+}
+
+/** The modules of the page, by name, those that others import included. */
+async function modules(first) {
+  const found = new Map([[first, null]]);
+  for (const name of found.keys()) {
+    const text = await file('/' + name);
+    found.set(name, text.replace(/(from |import )'\.\/([a-z-]+\.js)'/g, (all, word, other) => {
+      if (!found.has(other)) {
+        found.set(other, null);
+      }
+      return `${word}'starling/${other}'`;
+    }));
+  }
+  return found;
+}
+
+async function packed(text) {
+  const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  let letters = '';
+  for (let i = 0; i < bytes.length; i += 8192) {
+    letters += String.fromCharCode(...bytes.subarray(i, i + 8192));
+  }
+  return btoa(letters);
+}
+
+/** What begins the page when the file is opened; runs before all modules. */
+const BEGIN = `
+const unpack = async id => new Response(new Blob([Uint8Array.from(atob(document.getElementById(id).textContent), c => c.charCodeAt(0))]).stream().pipeThrough(new DecompressionStream('gzip'))).text();
+const url = (text, type) => URL.createObjectURL(new Blob([text], { type }));
+const parts = JSON.parse(await unpack('saved-parts'));
+globalThis.starlingRun = JSON.parse(await unpack('saved-run'));
+for (const library of parts.libraries) {
+  const script = document.createElement('script');
+  script.textContent = library;
+  document.head.append(script);
+}
+globalThis.starlingWorker = url(parts.worker, 'text/javascript');
+const map = document.createElement('script');
+map.type = 'importmap';
+map.textContent = JSON.stringify({ imports: Object.fromEntries(Object.entries(parts.modules).map(([name, text]) => ['starling/' + name, url(text, 'text/javascript')])) });
+document.head.append(map);
+await import('starling/app.js');`;
+
+/** The whole run as the text of a page. */
+export async function asPage() {
+  const [run, found, html, style, mark, d3, echarts, worker] = await Promise.all([
+    knowledge(), modules('app.js'), file('/'), file('/style.css'), file('/mark.svg'), file('/lib/d3.min.js'), file('/lib/echarts.min.js'), file('/layout-worker.js')]);
+  const parts = { modules: Object.fromEntries(found), libraries: [d3, echarts], worker: d3 + '\n' + worker.replace(/^importScripts.*$/m, '') };
+  const [packedParts, packedRun] = await Promise.all([packed(JSON.stringify(parts)), packed(JSON.stringify(run))]);
+  const image = 'data:image/svg+xml,' + encodeURIComponent(mark);
+  return html
+    .replace(/<script src=.*<\/script>\n/g, '')
+    .replaceAll('/mark.svg', () => image)
+    .replace('<link rel="stylesheet" href="/style.css">', () => `<style>\n${style}</style>`)
+    .replace('</body>', () => `<script type="text/plain" id="saved-parts">${packedParts}</script>\n<script type="text/plain" id="saved-run">${packedRun}</script>\n<script type="module">${BEGIN}</script>\n</body>`);
+}

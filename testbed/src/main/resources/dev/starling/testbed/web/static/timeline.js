@@ -1,0 +1,248 @@
+// The time line under all views: drag back, play again at any speed, and see what was asked for when.
+import { store, live, onChange, seconds } from './store.js';
+import { look, looked } from './api.js';
+import { prepare, known, travel, returnToNow } from './past.js';
+import { colour } from './colours.js';
+import { choose, hops } from './spread.js';
+
+const $ = id => document.getElementById(id);
+const slider = $('tl-at');
+const AT_ONCE_MS = 90; // Views are told of another time so often; what moves is drawn in every frame.
+const WATCHED_S = 6; // So long the way of a message is to last.
+const BEFORE_NS = 2e6;
+const FAULTS = /^(kill|cut|partition|loss|latency)\b/;
+const HEALING = /^(heal|add|topology)\b/;
+let playing = null; // {wallMs}
+let toldMs = 0;
+let wanted = null; // What is to be shown as soon as the log has been read.
+let drawnKey = '';
+let opened = false; // Whether the time that the page's address names has been gone to.
+
+const end = () => known()?.[1] ?? live.timeNs;
+
+/** Shows that time; reads the log first, where it has not been read that far. */
+export async function goTo(timeNs) {
+  wanted = timeNs;
+  if (!store.past || timeNs > end()) {
+    $('tl-time').textContent = 'reading …';
+    try {
+      await prepare();
+    } catch {
+      // What was read before can still be shown.
+    }
+    if (wanted === null || !known()) {
+      show();
+      return;
+    }
+  }
+  at(wanted);
+}
+
+function at(timeNs) {
+  const [first, last] = known();
+  const time = Math.max(first, Math.min(last, timeNs));
+  travel(time);
+  toldMs = performance.now();
+  follow(time);
+  show();
+}
+
+/** The message that was on its way then, unless the chosen one was, too. */
+function follow(timeNs) {
+  const chosen = live.items.get(store.message);
+  if (chosen && chosen.publishedNs <= timeNs && timeNs <= chosen.publishedNs + (chosen.max ?? 0) * 1e6 + 2e9) {
+    return;
+  }
+  const latest = [...store.items.values()].filter(item => timeNs - item.publishedNs < 20e9).reduce((best, item) => best && best.publishedNs > item.publishedNs ? best : item, null);
+  if (latest) {
+    choose(latest.id);
+  }
+}
+
+/** What there is now, live. */
+export function now() {
+  wanted = playing = null;
+  if (store.past) {
+    returnToNow();
+    look({ time: null });
+  }
+  show();
+}
+
+export function play() {
+  if (playing) {
+    playing = null;
+    look({ time: (store.timeNs / 1e9).toFixed(6) });
+    show();
+    return;
+  }
+  if (store.past) {
+    begin();
+  } else {
+    const item = live.items.get(store.message) ?? [...live.items.values()].reduce((best, each) => best && best.publishedNs > each.publishedNs ? best : each, null);
+    item && item.publishedNs >= live.sinceNs ? again(item) : goTo(Math.max(live.sinceNs, live.timeNs - 10e9)).then(begin);
+  }
+}
+
+function begin() {
+  if (store.past) {
+    playing = { wallMs: performance.now() };
+    show();
+  }
+}
+
+/** The way of a message from its beginning, so slowly that eyes can follow: on sockets it takes a few milliseconds. */
+export async function again(item) {
+  choose(item.id);
+  const slow = (item.max ?? 100) / 1000 / WATCHED_S;
+  const speeds = [...$('tl-speed').options].map(option => Number(option.value));
+  $('tl-speed').value = String(speeds.reduce((best, speed) => Math.abs(Math.log(speed / slow)) < Math.abs(Math.log(best / slow)) ? speed : best));
+  playing = null;
+  await goTo(item.publishedNs - BEFORE_NS * Math.min(1, slow * 10));
+  begin();
+}
+
+function frame(wallMs) {
+  if (playing && !store.past) {
+    playing = null;
+  }
+  if (playing) {
+    const passed = Math.max(0, wallMs - playing.wallMs) * 1e6 * Number($('tl-speed').value);
+    playing.wallMs = Math.max(wallMs, playing.wallMs);
+    const time = store.timeNs + passed;
+    if (time >= end()) {
+      now();
+    } else if (wallMs - toldMs > AT_ONCE_MS) {
+      at(time);
+    } else {
+      store.timeNs = time;
+      say();
+    }
+  }
+  requestAnimationFrame(frame);
+}
+
+// ---- marks
+
+/** What people did and what was published, with the time at which it began. */
+function marks() {
+  const asked = live.controls.filter(control => control.ok && !/^(publish|ping|snapshot|step|speed|pause|resume)\b/.test(control.command))
+    .map(({ timeNs, command }) => ({ timeNs, text: command, colour: FAULTS.test(command) ? 'bad' : HEALING.test(command) ? 'good' : 'dim' }));
+  const published = [...live.items.values()].map(item => ({ timeNs: item.publishedNs, text: `publish ${item.from} ${item.text}`, colour: 'warm', item }));
+  return [...asked, ...published].filter(mark => mark.timeNs >= live.sinceNs).sort((a, b) => a.timeNs - b.timeNs);
+}
+
+/** Goes to the mark before or behind the time that is shown. */
+export function jump(direction) {
+  const all = marks();
+  const time = store.timeNs;
+  const near = direction < 0 ? all.findLast(mark => mark.timeNs < time - BEFORE_NS * 1.5) : all.find(mark => mark.timeNs > time + BEFORE_NS * 1.5);
+  if (near) {
+    visit(near);
+  } else if (direction > 0) {
+    now();
+  }
+}
+
+function visit(mark) {
+  playing = null;
+  if (mark.item) {
+    choose(mark.item.id);
+  }
+  goTo(mark.timeNs).then(remember);
+}
+
+const remember = () => look({ time: store.past ? (store.timeNs / 1e9).toFixed(6) : null });
+
+function drawMarks() {
+  const box = $('tl-marks');
+  const width = box.clientWidth;
+  const all = marks();
+  const span = Math.max(1, end() - live.sinceNs);
+  const key = `${width} ${all.length} ${Math.round(span / 2e8)} ${document.documentElement.dataset.theme}`;
+  if (key === drawnKey || !width) {
+    return;
+  }
+  drawnKey = key;
+  const svg = d3.select(box).selectAll('svg').data([0]).join('svg').attr('width', width).attr('height', 16);
+  svg.selectAll('path').data(all).join('path')
+    .attr('d', mark => mark.item ? 'M-5 3H5L0 13Z' : 'M-1.5 1H1.5V15H-1.5Z').attr('fill', mark => colour(mark.colour))
+    .attr('transform', mark => `translate(${9 + (width - 18) * (mark.timeNs - live.sinceNs) / span} 0)`)
+    .on('click', (event, mark) => visit(mark))
+    .selectAll('title').data(mark => [mark]).join('title').text(mark => `${seconds(mark.timeNs)} ${mark.text}`);
+}
+
+// ---- the bar
+
+function say() {
+  const time = store.timeNs;
+  $('tl-time').textContent = store.past ? seconds(time) : 'now';
+  $('time').textContent = seconds(time);
+  slider.value = String((time - live.sinceNs) / Math.max(1, end() - live.sinceNs));
+  slider.setAttribute('aria-valuetext', store.past ? seconds(time) : 'now');
+}
+
+function show() {
+  say();
+  document.body.classList.toggle('past', store.past);
+  $('tl-now').disabled = !store.past;
+  $('tl-play').textContent = playing ? '❚❚' : '▶';
+  $('tl-play').setAttribute('aria-label', playing ? 'Stop playing' : 'Play again');
+  drawMarks();
+}
+
+slider.addEventListener('input', () => {
+  playing = null;
+  const share = Number(slider.value);
+  const time = live.sinceNs + share * (end() - live.sinceNs);
+  if (share > .998) {
+    now();
+  } else if (store.past) {
+    at(time);
+  } else {
+    goTo(time);
+  }
+});
+slider.addEventListener('change', remember);
+slider.addEventListener('keydown', event => {
+  // A tenth of a second as it is played: fine where it is played slowly.
+  const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
+  if (step) {
+    event.preventDefault();
+    playing = null;
+    goTo(store.timeNs + step * 1e8 * Number($('tl-speed').value)).then(remember);
+  }
+});
+$('tl-play').addEventListener('click', play);
+$('tl-now').addEventListener('click', now);
+
+/** The time that the page's address names. */
+export function open() {
+  const time = Number(looked.time) * 1e9;
+  opened = true;
+  if (looked.time && time >= live.sinceNs && time <= live.timeNs) {
+    goTo(time);
+  } else if (looked.time) {
+    look({ time: null });
+  }
+}
+
+/** What is drawn, for tests. */
+export const drawn = () => ({ marks: marks().map(({ timeNs, text }) => ({ timeNs, text })), hops: hops(), playing: playing !== null });
+
+onChange(what => {
+  if (what.has('all')) {
+    playing = wanted = null;
+    opened = false;
+    drawnKey = '';
+    show();
+  } else if (!store.past) {
+    if (opened && looked.time && wanted === null) {
+      look({ time: null }); // A command was given, which is about now.
+    }
+    show();
+  } else if (what.has('live') || what.has('theme')) {
+    drawMarks();
+  }
+});
+requestAnimationFrame(frame);

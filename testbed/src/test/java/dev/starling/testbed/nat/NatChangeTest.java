@@ -1,0 +1,25 @@
+package dev.starling.testbed.nat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.testbed.nat.NatPair.Transport;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NatChangeTest {
+    @ParameterizedTest
+    @CsvSource({
+        "QUIC, MAPPINGS, true, prcr",
+        "QUIC, ADDRESS, true, prc",
+        "QUIC, ADDRESS, false, prc",
+        "TCP, ADDRESS, false, sym",
+        "SRP, ADDRESS, true, prc",
+        "SRP, ADDRESS, false, sym"
+    })
+    void who_talks_is_heard_again_within_two_seconds(
+            Transport transport, NatChange.What what, boolean asks, String kind) {
+        Duration silence = NatChange.run(transport, what, asks, kind, Duration.ofMillis(25), 1);
+        assertThat(silence).isLessThan(Duration.ofSeconds(2));
+    }
+}

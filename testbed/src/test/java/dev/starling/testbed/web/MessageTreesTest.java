@@ -1,0 +1,82 @@
+package dev.starling.testbed.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+final class MessageTreesTest {
+    private final ObservationLog log = new ObservationLog(100);
+    private long message;
+
+    private void passes(int from, int to, long sentNs, long receivedNs) {
+        log.saw(new Observation.Sent(sentNs, message, from, to, "PUBLISH", 10));
+        log.saw(new Observation.Received(receivedNs, message++, from, to, "PUBLISH", 10));
+    }
+
+    private Map<String, String> parents() {
+        return new MessageTrees(log)
+                .spans("x").orElseThrow().stream()
+                        .collect(Collectors.toMap(TraceSource.Span::id, TraceSource.Span::parent));
+    }
+
+    @Test
+    void copies_that_come_back_before_the_application_is_told_are_no_way() {
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        passes(0, 1, 1, 10);
+        passes(1, 2, 11, 20);
+        passes(2, 1, 21, 30);
+        log.saw(new Observation.Delivered(31, 1, "x"));
+        log.saw(new Observation.Delivered(32, 2, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
+    }
+
+    @Test
+    void who_has_it_before_its_publisher_has_written_it_down_is_on_the_way_too() {
+        passes(0, 1, 1, 10);
+        log.saw(new Observation.Delivered(10, 1, "x"));
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        passes(1, 2, 11, 20);
+        log.saw(new Observation.Delivered(20, 2, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
+    }
+
+    @Test
+    void a_message_stays_in_the_list_however_many_pings_follow() throws IOException {
+        TraceSource pings = new TraceSource() {
+            @Override
+            public List<Trace> traces(String search, int most) {
+                return Collections.nCopies(most, new Trace("p", "PING", Long.MAX_VALUE, 1, 2, 2));
+            }
+
+            @Override
+            public Optional<List<Span>> spans(String id) {
+                return Optional.empty();
+            }
+        };
+        try (Bed bed = Bed.simulated(4, 1)) {
+            Shown shown = new Shown(bed.live(), bed.shown().info(), SnapshotSource.NONE, pings, Runs.NONE);
+            assertThat(PageSite.traces(shown, ""))
+                    .hasSize(200)
+                    .last()
+                    .extracting(TraceSource.Trace::name)
+                    .isEqualTo("publish: hello");
+        }
+    }
+
+    @Test
+    void what_a_seed_relays_comes_by_way_of_it() {
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        passes(0, -1, 1, 10);
+        passes(-1, 3, 11, 20);
+        log.saw(new Observation.Delivered(20, 3, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p0", "", "p-1", "p0", "p3", "p-1"));
+    }
+}
