@@ -9,14 +9,22 @@
   </parent>
   <artifactId>starling-apps</artifactId>
   <properties>
-    <!-- The launcher gives the commit; a plain build does not know it. -->
-    <starling.commit/>
+    <!-- Maven knows it in the project only. -->
+    <began>${maven.build.timestamp}</began>
     <starling.lib>${project.build.directory}/starling/lib</starling.lib>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-testbed</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-compute</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -29,6 +37,10 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.nayuki</groupId>
+      <artifactId>qrcodegen</artifactId>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>
@@ -89,6 +101,23 @@
         <version>3.1.0</version>
         <executions>
           <execution>
+            <!-- What starling says of its version; empty where there is no repository or no git. -->
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" dir="${project.basedir}" outputproperty="starling.commit" errorproperty="no.repository" failifexecutionfails="false">
+                  <arg line="describe --always --dirty --abbrev=12 --exclude=*"/>
+                </exec>
+                <property name="starling.commit" value=""/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>unsigned</id>
             <phase>package</phase>
             <goals>
@@ -104,6 +133,8 @@
                     <attribute name="Multi-Release" value="true"/>
                   </manifest>
                 </jar>
+                <!-- All jars are there, of sources as old as the beginning of the build: the launcher needs no other. -->
+                <touch file="${project.build.directory}/starling/packaged" datetime="${began}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
               </target>
             </configuration>
           </execution>

@@ -2,10 +2,13 @@
 @SuppressWarnings("requires-automatic") // Jedis has no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;
+    requires dev.starling.cluster;
+    requires dev.starling.compute;
     requires dev.starling.net;
     requires dev.starling.testbed;
     requires dev.starling.trace;
     requires info.picocli;
+    requires io.nayuki.qrcodegen;
     requires jdk.management;
     requires jdk.unsupported;
     requires redis.clients.jedis;
@@ -14,16 +17,26 @@ module dev.starling.apps {
 
     opens dev.starling.cli to
             info.picocli;
+    opens dev.starling.cli.address to
+            info.picocli;
+    opens dev.starling.cli.compute to
+            info.picocli;
     opens dev.starling.cli.find to
             info.picocli;
     opens dev.starling.cli.frame to
             info.picocli;
     opens dev.starling.cli.peer to
             info.picocli;
+    opens dev.starling.cli.send to
+            info.picocli;
+    opens dev.starling.cli.sharing to
+            info.picocli;
     opens dev.starling.cli.simulate to
             info.picocli;
     opens dev.starling.cli.testbed to
             info.picocli;
     opens dev.starling.cli.topic to
+            info.picocli;
+    opens dev.starling.cli.torrent to
             info.picocli;
 }

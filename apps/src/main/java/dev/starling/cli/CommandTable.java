@@ -1,5 +1,7 @@
 package dev.starling.cli;
 
+import dev.starling.cli.compute.ComputeCommand;
+import dev.starling.cli.compute.VolunteerCommand;
 import dev.starling.cli.find.FindCommand;
 import dev.starling.cli.find.NameCommand;
 import dev.starling.cli.find.ProvideCommand;
@@ -17,11 +19,18 @@ import dev.starling.cli.peer.PublishCommand;
 import dev.starling.cli.peer.SeedCommand;
 import dev.starling.cli.peer.StatusCommand;
 import dev.starling.cli.peer.SubscribeCommand;
+import dev.starling.cli.send.GetCommand;
+import dev.starling.cli.send.SendCommand;
+import dev.starling.cli.sharing.LiveGnutellaCommand;
+import dev.starling.cli.sharing.LiveNapsterCommand;
 import dev.starling.cli.simulate.LabCommand;
 import dev.starling.cli.simulate.SimulateCommand;
 import dev.starling.cli.testbed.TestbedCommand;
 import dev.starling.cli.topic.ChatCommand;
+import dev.starling.cli.topic.CursorsCommand;
 import dev.starling.cli.topic.TopicCommand;
+import dev.starling.cli.torrent.TorrentCommand;
+import dev.starling.cli.torrent.TrackerCommand;
 import java.util.List;
 
 /** The commands. A new one is one line here. */
@@ -37,6 +46,15 @@ final class CommandTable {
             new Commands.Entry("call", CallCommand::new),
             new Commands.Entry("topic", TopicCommand::new),
             new Commands.Entry("chat", ChatCommand::new),
+            new Commands.Entry("cursors", CursorsCommand::new),
+            new Commands.Entry("send", SendCommand::new),
+            new Commands.Entry("get", GetCommand::new),
+            new Commands.Entry("torrent", TorrentCommand::new),
+            new Commands.Entry("tracker", TrackerCommand::new),
+            new Commands.Entry("compute", ComputeCommand::new),
+            new Commands.Entry("volunteer", VolunteerCommand::new),
+            new Commands.Entry("gnutella", LiveGnutellaCommand::new),
+            new Commands.Entry("napster", LiveNapsterCommand::new),
             new Commands.Entry("find", FindCommand::new),
             new Commands.Entry("provide", ProvideCommand::new),
             new Commands.Entry("name", NameCommand::new),

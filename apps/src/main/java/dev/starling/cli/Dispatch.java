@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -23,6 +24,7 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -113,7 +115,7 @@ final class Dispatch {
     }
 
     private int execute(CommandLine line, List<String> arguments) {
-        GivenPath.refuseDashes(line, line.parseArgs(arguments.toArray(String[]::new)));
+        GivenPath.refuseDashes(line, parsed(line, arguments));
         CommonOptions common = CommandModel.common(line);
         if (line.isUsageHelpRequested()) {
             return help(line, common.color.on(shell, shell.outIsTerminal()));
@@ -128,6 +130,17 @@ final class Dispatch {
             return command.run(console);
         } finally {
             console.out().flushLast();
+        }
+    }
+
+    private static ParseResult parsed(CommandLine line, List<String> arguments) {
+        try {
+            return line.parseArgs(arguments.toArray(String[]::new));
+        } catch (ParameterException e) {
+            // picocli takes a mistyped option and its value for operands, and may complain of the value.
+            throw Suggestions.mistyped(line.getCommandSpec(), arguments)
+                    .<ParameterException>map(option -> new UnmatchedArgumentException(line, List.of(option)))
+                    .orElse(e);
         }
     }
 

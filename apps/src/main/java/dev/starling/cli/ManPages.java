@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Shell;
 import java.io.IOException;
@@ -162,7 +163,9 @@ final class ManPages {
                 .replace("'", "\\(aq")
                 .replace("`", "\\(ga")
                 .replace("^", "\\(ha")
-                .replace("~", "\\(ti");
+                .replace("~", "\\(ti")
+                // JSON has no spaces: a line may end behind a comma.
+                .replace("\",\"", "\",\\:\"");
         return escaped.startsWith(".") ? "\\&" + escaped : escaped;
     }
 }

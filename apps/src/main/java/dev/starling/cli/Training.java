@@ -1,6 +1,7 @@
 package dev.starling.cli;
 
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
 import dev.starling.cli.frame.RealWorlds;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
@@ -11,12 +12,15 @@ import dev.starling.identity.KeyFormat;
 import dev.starling.peer.World;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the launcher runs once after a build, so that the JVM writes down which classes a start needs, keeps them loaded
@@ -38,9 +43,12 @@ final class Training {
 
     private static final long SECONDS_MAX = 8;
     private static final Pattern PORT = Pattern.compile("\"port\":([0-9]+)");
+    private static final Pattern RECEIVED = Pattern.compile("\"(received)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
     /** Enough for the compilers to have seen all that bulk needs. */
     private static final String BULK = "64MiB";
+
+    private static final int BULK_BYTES = 64 << 20;
 
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
@@ -62,9 +70,12 @@ final class Training {
             if (!part.equals("texts")) {
                 training.relay();
                 training.hosts();
+                training.torrents();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (IOException noRoom) {
+            // What could not be gone through stays untrained.
         }
     }
 
@@ -124,6 +135,35 @@ final class Training {
             command("", "perf", addresses.getFirst(), "--upload", BULK, "--download", BULK, "--security", security);
         }
         end(threads);
+    }
+
+    /** A file that one gives and another fetches. */
+    private void torrents() throws InterruptedException, IOException {
+        Path folder = Files.createTempDirectory("starling");
+        Path film = folder.resolve("film");
+        Path torrent = folder.resolve("film.torrent");
+        Path got = folder.resolve("got");
+        List<Thread> threads = new ArrayList<>();
+        try {
+            Files.write(film, new byte[BULK_BYTES]);
+            command("", "torrent", "create", film.toString(), "--output", torrent.toString());
+            String[] own = {torrent.toString(), "--host", "127.0.0.1", "--port", "0", "--no-dht", "--json"};
+            for (String port : said(background(threads, own, "torrent", "seed", "--files", film.toString()), PORT)) {
+                String peer = "127.0.0.1:" + port;
+                said(background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer), RECEIVED);
+            }
+        } finally {
+            end(threads);
+            for (Path one : List.of(film, torrent, got, folder)) {
+                Files.deleteIfExists(one);
+            }
+        }
+    }
+
+    private ByteArrayOutputStream background(List<Thread> threads, String[] last, String... first) {
+        return background(
+                threads,
+                Stream.concat(Arrays.stream(first), Arrays.stream(last)).toArray(String[]::new));
     }
 
     private ByteArrayOutputStream background(List<Thread> threads, String... arguments) {
@@ -187,6 +227,11 @@ final class Training {
         @Override
         public List<IpAddress> ownAddresses() {
             return real.ownAddresses();
+        }
+
+        @Override
+        public FileDoor files() {
+            return real.files();
         }
 
         @Override

@@ -1,12 +1,18 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.Door;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileTable;
 import dev.starling.cli.frame.RealWorlds;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.WebFiles;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.core.IpAddress;
+import dev.starling.documents.BrowserRooms;
 import dev.starling.peer.World;
+import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +37,8 @@ public final class Cli {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private OutputStream stdout = out;
     private final LinkedBlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
+    private volatile Consumer<String> failed = any -> {};
+    private volatile Runnable broken = () -> {};
 
     public Cli() {}
 
@@ -145,6 +153,28 @@ public final class Cli {
             throw new AssertionError("no \"" + text + "\" in\n" + cli.out() + "\n" + cli.err());
         }
 
+        /** Waits for the first line on stdout. */
+        public String firstLine() throws InterruptedException {
+            for (int i = 0; i < LIMIT_MS / 5; i++) {
+                String said = cli.out();
+                if (said.contains("\n")) {
+                    return said.substring(0, said.indexOf('\n'));
+                }
+                Thread.sleep(5);
+            }
+            throw new AssertionError("no line on stdout, and on stderr:\n" + cli.err());
+        }
+
+        /** What a peer is told of when one request of a stranger has failed by a defect. */
+        public void fails(String sentence) {
+            cli.failed.accept(sentence);
+        }
+
+        /** As when the peer has broken an invariant. */
+        public void breaks() {
+            cli.broken.run();
+        }
+
         /** What stands on stderr by now. */
         public String notes() {
             return cli.err();
@@ -179,6 +209,28 @@ public final class Cli {
             }
 
             @Override
+            public World open(Consumer<String> toTell, Runnable toEnd, WebFiles files) {
+                failed = toTell;
+                broken = toEnd;
+                return real.open(toTell, toEnd, files);
+            }
+
+            @Override
+            public Door door(Mailboxes mailboxes, String host, int port) {
+                return real.door(mailboxes, host, port);
+            }
+
+            @Override
+            public FileTable table(FileTable.Plan plan) {
+                return real.table(plan);
+            }
+
+            @Override
+            public FileDoor files() {
+                return real.files();
+            }
+
+            @Override
             public State state(Path folder, Consumer<String> warnings) {
                 return real.state(folder, warnings);
             }
@@ -191,6 +243,11 @@ public final class Cli {
             @Override
             public List<IpAddress> ownAddresses() {
                 return real.ownAddresses();
+            }
+
+            @Override
+            public Door door(BrowserRooms rooms, Door.Plan plan) {
+                return real.door(rooms, plan);
             }
 
             @Override

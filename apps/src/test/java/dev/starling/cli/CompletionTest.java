@@ -40,6 +40,10 @@ class CompletionTest {
         assertThat(offers(shell, script, "simulate", "reputation", "--trust", "gossip", "--"))
                 .contains("--polluters");
         assertThat(offers(shell, script, "nonsense", "z")).doesNotContain("error");
+        assertThat(offers(shell, script, "get", "7-cross"))
+                .contains("7-crossover-")
+                .doesNotContain("crowfoot");
+        assertThat(offers(shell, script, "get", "7-crossover-clockw").strip()).isEqualTo("7-crossover-clockwork");
     }
 
     private String offers(String shell, Path script, String... words) throws IOException, InterruptedException {
@@ -53,7 +57,7 @@ class CompletionTest {
                         + "source \"$1\" || exit 9; shift\n"
                         + "COMP_WORDS=(starling \"$@\") COMP_CWORD=$# COMP_LINE='" + line
                         + "' COMP_POINT=${#COMP_LINE}\n"
-                        + "_complete_starling; printf '%s\\n' \"${COMPREPLY[@]}\"",
+                        + "_starling_or_code; printf '%s\\n' \"${COMPREPLY[@]}\"",
                 shell,
                 script.toString()));
         command.addAll(List.of(words));

@@ -93,8 +93,15 @@ class EveryCommandTest {
                 "lab list",
                 "lab run",
                 "lab compare",
+                "lab member",
+                "lab manifest",
+                "lab share",
+                "lab gather",
                 "name publish",
-                "name resolve"
+                "name resolve",
+                "torrent create",
+                "torrent get",
+                "torrent seed"
             })
     void help_of_an_action_is_one_screen_about_that_one(String action) {
         String[] words = action.split(" ");
@@ -274,6 +281,8 @@ class EveryCommandTest {
         Result option = Cli.run("publish", "--clutser", "c");
         refused(option);
         assertThat(option.err()).contains("--clutser").contains("did you mean --cluster?");
+        Cli.Result value = Cli.run("ping", "--cuont", "3", "/ip4/127.0.0.1/tcp/4001");
+        assertThat(value.err()).contains("Unknown option: '--cuont'; did you mean --count?");
     }
 
     /** A command line that is wrong: exit code 2, all on stderr, no escape sequences, no stack trace. */

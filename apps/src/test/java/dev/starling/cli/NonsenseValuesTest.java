@@ -22,7 +22,7 @@ class NonsenseValuesTest {
     private static final String NOWHERE = "/ip4/127.0.0.1/tcp/9 ";
 
     /** An empty value; words are split at spaces. */
-    private static final String EMPTY = "''";
+    static final String EMPTY = "''";
 
     static Stream<Arguments> nonsense() {
         return Stream.of(
@@ -40,7 +40,7 @@ class NonsenseValuesTest {
                         ping(),
                         perf(),
                         call(),
-                        company(),
+                        CompanyRows.all(),
                         finding(),
                         ofOneWhoFinds(),
                         netcheck(),
@@ -48,6 +48,7 @@ class NonsenseValuesTest {
                         testbed(),
                         testbedOfOverlays(),
                         simulate(),
+                        LabRows.all(),
                         memberships())
                 .flatMap(rows -> rows);
     }
@@ -86,6 +87,7 @@ class NonsenseValuesTest {
                         row("seed --state " + EMPTY, "--state"),
                         row("seed --key " + EMPTY, "--key"),
                         row("seed --key k --state s", "--key", "--state"),
+                        row("seed --map-ports=soon", "--map-ports", "soon"),
                         row("seed --relay-rate 1MiB", "--relay-rate", "--relay"),
                         row("seed --relay --relay-rate 12", "--relay-rate", "12"),
                         row("seed --relay --relay-rate much", "--relay-rate", "much"),
@@ -97,27 +99,6 @@ class NonsenseValuesTest {
                         row("seed --turn --turn-address here", "--turn-address", "here"),
                         row("seed --turn --turn-secret-file " + EMPTY, "--turn-secret-file"),
                         row("seed extra", "extra")));
-    }
-
-    /** What looks for others who want the same. */
-    private static Stream<Arguments> inCompany(String start, Arguments... more) {
-        return Stream.of(
-                        hostSettings(start),
-                        streamAddresses(start + " --listen"),
-                        streamAddresses(start + " --bootstrap"),
-                        Stream.of(row(start + " extra", "extra")),
-                        Stream.of(more))
-                .flatMap(rows -> rows);
-    }
-
-    private static Stream<Arguments> company() {
-        return Stream.concat(
-                inCompany(
-                        "chat x",
-                        row("chat", "ROOM"),
-                        row("chat x --name " + EMPTY, "1 to 64"),
-                        row("chat x --secret-file " + EMPTY, "--secret-file")),
-                inCompany("topic x", row("topic " + EMPTY, "NAME"), row("topic " + "x".repeat(1025), "1024")));
     }
 
     private static Stream<Arguments> netcheck() {
@@ -143,6 +124,7 @@ class NonsenseValuesTest {
                         row(command + JOIN + "--state " + EMPTY, "--state"),
                         row(command + JOIN + "--key " + EMPTY, "--key"),
                         row(command + JOIN + "--key k --state s", "--key", "--state"),
+                        row(command + JOIN + "--map-ports=0", "--map-ports", "0"),
                         row(command + JOIN + "--event " + EMPTY, "--event"),
                         row(command + JOIN + "--timeout soon", "--timeout", "soon"),
                         row(command + JOIN + "--timeout -5s", "--timeout", "-5s"),
@@ -171,7 +153,7 @@ class NonsenseValuesTest {
                 row("publish" + JOIN + "--file " + EMPTY, "--file"));
     }
 
-    private static Stream<Arguments> hostSettings(String start) {
+    static Stream<Arguments> hostSettings(String start) {
         return Stream.of(
                 row(start + " --security ssl", "--security", "\"ssl\"", "noise"),
                 row(start + " --security noise,ssl", "--security", "\"ssl\""),
@@ -186,7 +168,7 @@ class NonsenseValuesTest {
                 row(start + " --timeout 0", "--timeout", "0"));
     }
 
-    private static Stream<Arguments> streamAddresses(String start) {
+    static Stream<Arguments> streamAddresses(String start) {
         return Stream.of(
                         "localhost",
                         "127.0.0.1:70000",
@@ -241,8 +223,9 @@ class NonsenseValuesTest {
     }
 
     private static Stream<Arguments> ofOneWhoFinds() {
+        String provide = "provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy ";
         return Stream.concat(
-                streamAddresses("provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --listen"),
+                Stream.concat(streamAddresses(provide + "--listen"), streamAddresses(provide + "--announce")),
                 Stream.of(
                         row("find x", "\"x\"", "CID"),
                         row("find 12D3KooWnobody", "12D3KooWnobody"),
@@ -356,13 +339,13 @@ class NonsenseValuesTest {
                                 "--otlp http://x",
                                 "--zipkin http://x",
                                 "--trace-rate 0.5",
-                                "--port 0",
                                 "--page http://x")
                         .map(option -> row(gossip + option, option.split(" ")[0], "--overlay")),
                 Stream.of(
                         row("testbed --overlay swarm", "--overlay", "\"swarm\"", "plumtree"),
                         row("testbed --overlay " + EMPTY, "--overlay"),
                         row("testbed run --overlay gossip", "--overlay", "run"),
+                        row(gossip + "--port 70000", "--port", "70000"),
                         row(gossip + "--peers 2", "--peers", "3", "2"),
                         row(gossip + "--peers 1001 --simulated", "--peers", "1001"),
                         row(gossip + "--kill server", "--kill server", "--overlay gossip"),
@@ -394,11 +377,17 @@ class NonsenseValuesTest {
                 row("simulate", "srp"),
                 row("simulate dht", "dht"),
                 row("simulate hosts --links 0", "links", "0"),
+                row("simulate nat-changes --kind cone", "there is no NAT", "cone"),
+                row("simulate nat-changes --within 0", "--within", "not 0"),
                 row("simulate nat-matrix --kinds prc,cone", "--kinds", "cone"),
                 row("simulate nat-matrix --latency -1", "--latency", "-1"),
                 row("simulate nat-matrix --latency slow", "--latency", "slow"),
                 row("simulate nat-matrix --svg " + EMPTY, "--svg"),
                 row("simulate nat-matrix --transport udp", "--transport", "udp"),
+                row("simulate documents --edits 0", "--edits"),
+                row("simulate documents --loss 0.5", "--loss"),
+                row("simulate documents --crashing 1", "--crashing"),
+                row("simulate documents --apart 55s", "--apart"),
                 row("simulate hosts --security plain", "security", "plain"),
                 row("simulate hosts --links 3 --peers 3", "links", "3"),
                 row("simulate srp --peers 1", "peers", "1"),
@@ -512,16 +501,6 @@ class NonsenseValuesTest {
                 row("simulate topics --silent 1", "--silent"),
                 row("simulate topics --bandwidth 10", "--bandwidth"),
                 row("simulate srp --cost", "--cost", "srp"),
-                row("lab", "list", "run"),
-                row("lab try", "try", "list", "run"),
-                row("lab list all", "all"),
-                row("lab run", "all"),
-                row("lab run everything", "everything"),
-                row("lab run all --out " + EMPTY, "--out"),
-                row("lab compare --peers 3", "3"),
-                row("lab compare --dead 1", "dead", "1"),
-                row("lab compare --runs 0", "--runs", "0"),
-                row("lab run all --threads 0", "--threads", "0"),
                 row("interop dance", "dance"),
                 row("interop perf extra", "extra"),
                 row("inspect", "--srp"),
@@ -565,7 +544,7 @@ class NonsenseValuesTest {
                 row("simulate gossip --rounds 3", "--rounds", "gossip", "membership"));
     }
 
-    private static Arguments row(String line, String... named) {
+    static Arguments row(String line, String... named) {
         return Arguments.of(line, named);
     }
 

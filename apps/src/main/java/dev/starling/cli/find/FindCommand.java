@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
             "Asks the members of a Kademlia network, the public one of IPFS or any other with the same protocol, each for"
                     + " those that are closer to what is wanted. Ends with 1 where nobody knows it.",
             "",
-            "With --json {\"event\":\"found\",\"peerId\",\"addresses\"} for a peer,"
+            "With --json {\"event\":\"found\",\"peerId\",\"addresses\",\"reached\"} for a peer, reached where it"
+                    + " answers now,"
                     + " {\"event\":\"provider\",\"peerId\",\"addresses\"} for each that has the content, as soon as it is known,"
                     + " and {\"event\":\"value\",\"value\"} for a name."
         },
@@ -85,7 +86,13 @@ public final class FindCommand extends CliCommand {
         if (peer.equals(session.host().peer().peerId())) {
             throw new CommandFailed("this is the peer itself, whose key is in use here");
         }
-        tell("found", session.await(session.dht().findPeer(peer)), console);
+        KadPeer found = session.await(session.dht().findPeer(peer));
+        boolean reached = session.reaches(found);
+        List<String> addresses = addresses(found);
+        console.result(
+                () -> json("found", found, addresses).with("reached", reached),
+                () -> text(found, addresses, console)
+                        + (reached ? "" : "\n  (the network has heard of it there; nobody answers now)"));
     }
 
     private void content(NetworkSession session, Cid cid, Console console) {
@@ -96,16 +103,26 @@ public final class FindCommand extends CliCommand {
         }));
     }
 
-    /** The addresses of somebody, each with the peer's id, as every command takes them. */
     private static void tell(String event, KadPeer peer, Console console) {
-        List<String> addresses = peer.addresses().stream()
+        List<String> addresses = addresses(peer);
+        console.result(() -> json(event, peer, addresses), () -> text(peer, addresses, console));
+    }
+
+    /** Each with the peer's id, as every command takes them. */
+    private static List<String> addresses(KadPeer peer) {
+        return peer.addresses().stream()
                 .map(address -> address.withPeerId(peer.id()).toString())
                 .toList();
-        console.result(
-                () -> JsonLine.event(event).with("peerId", peer.id().toString()).with("addresses", addresses),
-                () -> console.paint().strong(peer.id().toString())
-                        + (addresses.isEmpty()
-                                ? " (no address known)"
-                                : "\n  " + TerminalText.block(String.join("\n  ", addresses))));
+    }
+
+    private static JsonLine json(String event, KadPeer peer, List<String> addresses) {
+        return JsonLine.event(event).with("peerId", peer.id().toString()).with("addresses", addresses);
+    }
+
+    private static String text(KadPeer peer, List<String> addresses, Console console) {
+        return console.paint().strong(peer.id().toString())
+                + (addresses.isEmpty()
+                        ? " (no address known)"
+                        : "\n  " + TerminalText.block(String.join("\n  ", addresses)));
     }
 }

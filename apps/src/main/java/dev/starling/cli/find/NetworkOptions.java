@@ -1,8 +1,8 @@
 package dev.starling.cli.find;
 
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.peer.HostSettings;
-import dev.starling.cli.peer.StreamAddress;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.DhtOptions;

@@ -10,14 +10,17 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.dht.Quest;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** One command's host that has joined the network. */
 final class NetworkSession implements AutoCloseable {
     private static final Duration JOIN_WITHIN = Duration.ofSeconds(10);
+    private static final Duration REACH_WITHIN = Duration.ofSeconds(5);
     private static final Duration SEARCH_WITHIN = Duration.ofMinutes(1);
 
     private final HostSession session;
@@ -72,7 +75,7 @@ final class NetworkSession implements AutoCloseable {
                 network.bootstrap().isEmpty()
                         ? "none of the members that this peer knew answers; say --bootstrap MULTIADDR"
                         : "the peer to begin with answers, but is no member of the network that others may ask. A 'starling host' is one"
-                                + " when strangers have reached it, after some two minutes, or at once with --dht server");
+                                + " as soon as a stranger has reached it, or at once with --dht server");
     }
 
     HostSession host() {
@@ -98,6 +101,21 @@ final class NetworkSession implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Whether somebody who was found answers: what the network says may be half an hour old. */
+    boolean reaches(KadPeer found) {
+        Duration wait = within.compareTo(REACH_WITHIN) < 0 ? within : REACH_WITHIN;
+        List<Multiaddr> addresses = found.addresses().stream()
+                .map(address -> address.withPeerId(found.id()))
+                .toList();
+        return session.await("reach", () -> {
+            try {
+                return session.peer().connect(addresses, wait).isOpen();
+            } catch (PeerException nobody) {
+                return false;
+            }
+        });
     }
 
     @Override

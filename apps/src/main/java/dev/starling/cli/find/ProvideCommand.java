@@ -1,5 +1,6 @@
 package dev.starling.cli.find;
 
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -7,10 +8,10 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.peer.HostSettings;
-import dev.starling.cli.peer.StreamAddress;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerOptions;
 import dev.starling.text.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
         },
         footer = {
             "  starling provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --bootstrap /dnsaddr/bootstrap.libp2p.io",
-            "  starling provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --once --private --bootstrap /ip4/127.0.0.1/tcp/4001"
+            "  starling provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --once --key host.key --private --bootstrap /ip4/127.0.0.1/tcp/4001"
         })
 public final class ProvideCommand extends CliCommand {
     /** A relay's place or a stranger's visit takes a moment. */
@@ -43,7 +44,12 @@ public final class ProvideCommand extends CliCommand {
     @Parameters(arity = "0..1", paramLabel = "CID", converter = ContentId.class, description = "The content's id.")
     private @Nullable Cid cid;
 
-    @Option(names = "--once", order = 12, description = "Leave as soon as others keep it in mind.")
+    @Option(
+            names = "--once",
+            order = 12,
+            description =
+                    "Leave as soon as others keep it in mind. They are sent to the 'starling host' that runs on this"
+                            + " machine with the same --key, or to --announce.")
     private boolean once;
 
     @Option(
@@ -53,6 +59,16 @@ public final class ProvideCommand extends CliCommand {
             order = 13,
             description = "Where others reach this peer; may be repeated. Default: any port of every interface.")
     private List<Multiaddr> listen = new ArrayList<>();
+
+    @Option(
+            names = "--announce",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddress.class,
+            order = 14,
+            description =
+                    "Where this peer is reached besides, such as by a program of yours with the same --key; with --once others"
+                            + " are told of nothing else. May be repeated.")
+    private List<Multiaddr> announce = new ArrayList<>();
 
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
@@ -70,11 +86,18 @@ public final class ProvideCommand extends CliCommand {
         if (content == null) {
             throw usage("what to provide? Say the content's CID, such as bafkrei…");
         }
-        List<String> addresses = listen.isEmpty()
-                ? List.of(network.listening())
-                : listen.stream().map(Multiaddr::toString).toList();
-        try (NetworkSession session = NetworkSession.open(
-                this, console, settings, network, Mode.AUTO, options -> addresses.forEach(options::listen))) {
+        if (once && announce.isEmpty()) {
+            announce = settings.ofKey(shell().worlds())
+                    .map(peer -> RunningHosts.addresses(shell(), peer))
+                    .orElse(List.of());
+            if (announce.isEmpty()) {
+                throw new CommandFailed(
+                        "with --once nobody would be there for those who come: leave it out, or say --key with"
+                                + " that of a 'starling host' that runs here, or --announce MULTIADDR with where the content is served");
+            }
+        }
+        Mode mode = once ? Mode.CLIENT : Mode.AUTO;
+        try (NetworkSession session = NetworkSession.open(this, console, settings, network, mode, this::apply)) {
             if (!session.host().await("reach", () -> session.dht().awaitReached(REACHED_WITHIN))) {
                 throw new CommandFailed("nobody could come for it: strangers do not reach this peer, and none of the"
                         + " peers to begin with relays for it; say --listen with a port that the router lets in");
@@ -89,6 +112,15 @@ public final class ProvideCommand extends CliCommand {
                 session.host().stop().await();
             }
             return ExitCode.DONE;
+        }
+    }
+
+    private void apply(PeerOptions options) {
+        announce.forEach(address -> options.announce(address.toString()));
+        if (!listen.isEmpty()) {
+            listen.forEach(address -> options.listen(address.toString()));
+        } else if (!once) {
+            options.listen(network.listening());
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.starling.cli.frame;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,21 +59,37 @@ public abstract class CliCommand {
         return common;
     }
 
+    /** The last word of what it is called by. */
+    protected final String commandName() {
+        return model().name().substring(model().name().lastIndexOf(' ') + 1);
+    }
+
     /** The longest names of the options that were given. */
     public final List<String> given() {
-        if (spec == null) {
-            throw new IllegalStateException("picocli has not made this command's model");
-        }
-        return spec.commandLine().getParseResult().matchedOptions().stream()
+        return model().commandLine().getParseResult().matchedOptions().stream()
                 .map(OptionSpec::longestName)
                 .toList();
     }
 
-    /** An error in the command line. */
-    public final ParameterException usage(String problem) {
+    /** The options that were given, each in one word, but for those with these longest names. */
+    protected final List<String> givenWords(Set<String> without) {
+        return model().commandLine().getParseResult().matchedOptions().stream()
+                .filter(option -> !without.contains(option.longestName()) && !isCommon(option))
+                .flatMap(option -> option.arity().max() == 0
+                        ? Stream.of(option.longestName())
+                        : option.originalStringValues().stream().map(value -> option.longestName() + "=" + value))
+                .toList();
+    }
+
+    private CommandSpec model() {
         if (spec == null) {
             throw new IllegalStateException("picocli has not made this command's model");
         }
-        return new ParameterException(spec.commandLine(), problem);
+        return spec;
+    }
+
+    /** An error in the command line. */
+    public final ParameterException usage(String problem) {
+        return new ParameterException(model().commandLine(), problem);
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.cli.frame;
 
 import dev.starling.core.IpAddress;
+import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.FileProblems;
@@ -9,13 +10,24 @@ import dev.starling.net.KeyFile;
 import dev.starling.net.RealWorld;
 import dev.starling.net.RunningPeers;
 import dev.starling.net.StateFolder;
+import dev.starling.net.files.DownloadFolder;
+import dev.starling.net.files.FolderContents;
+import dev.starling.net.files.GivenPart;
+import dev.starling.net.page.FilePage;
+import dev.starling.net.web.MailboxDoor;
+import dev.starling.net.web.RoomPage;
+import dev.starling.net.web.WebDoor;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,7 +42,13 @@ public final class RealWorlds implements Worlds {
 
     @Override
     public World open(Consumer<String> problems, WebFiles files) {
-        RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"));
+        return open(problems, () -> {}, files);
+    }
+
+    @Override
+    public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
+        RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"))
+                .whenBroken(peer -> broken.run());
         if (files.certificate() != null) {
             world.certificate(files.certificate(), files.key());
         }
@@ -53,6 +71,11 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
+    public String ownName() {
+        return HostAddresses.ownName();
+    }
+
+    @Override
     public void signalsTo(Stop stop) {
         Signals.goTo(stop);
     }
@@ -64,8 +87,175 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
+    public FileDoor files() {
+        return new FileDoor() {
+            @Override
+            public Given give(List<Path> paths) {
+                FolderContents contents = FolderContents.of(paths);
+                return new Given(contents, contents.leftOut());
+            }
+
+            @Override
+            public Given share(Path path) {
+                FolderContents contents = FolderContents.readable(path);
+                return new Given(contents, contents.leftOut());
+            }
+
+            @Override
+            public Store.Part there(Path path, Listing listing, int pieces) {
+                return GivenPart.of(path, listing, pieces);
+            }
+
+            @Override
+            public Place place(Path folder, String offered) {
+                return new RealPlace(DownloadFolder.of(folder, offered));
+            }
+
+            @Override
+            public Place place(Path target) {
+                return new RealPlace(DownloadFolder.at(target));
+            }
+        };
+    }
+
+    private record RealPlace(DownloadFolder store) implements FileDoor.Place {
+        @Override
+        public Path target() {
+            return store.target();
+        }
+
+        @Override
+        public boolean exists() {
+            return store.exists();
+        }
+
+        @Override
+        public boolean begun() {
+            return store.begun();
+        }
+
+        @Override
+        public boolean inTheWay(Listing listing) {
+            return store.inTheWay(listing);
+        }
+
+        @Override
+        public FileDoor.Place beside() {
+            return new RealPlace(store.beside());
+        }
+    }
+
+    @Override
     public List<String> running(Map<String, String> environment) {
         return new RunningPeers(environment).ask();
+    }
+
+    @Override
+    public Door door(Mailboxes mailboxes, String host, int port) {
+        try {
+            MailboxDoor door = MailboxDoor.open(mailboxes, host, port);
+            return new Door() {
+                @Override
+                public int port() {
+                    return door.port();
+                }
+
+                @Override
+                public void close() {
+                    door.close();
+                }
+            };
+        } catch (IOException e) {
+            throw new CommandFailed("cannot listen at " + host + ", port " + port + ": " + e.getMessage());
+        }
+    }
+
+    @Override
+    public Door door(BrowserRooms rooms, Door.Plan plan) {
+        AtomicInteger port = new AtomicInteger();
+        Supplier<String> address = () -> plan.address().apply(String.valueOf(port.get()));
+        try {
+            WebDoor door = WebDoor.open(
+                    rooms,
+                    new WebDoor.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
+                    new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()));
+            port.set(door.port());
+            return new OpenDoor(door);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot listen at " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any that is free");
+        }
+    }
+
+    private record OpenDoor(WebDoor door) implements Door {
+        @Override
+        public int port() {
+            return door.port();
+        }
+
+        @Override
+        public void close() {
+            door.close();
+        }
+    }
+
+    @Override
+    public FileTable table(FileTable.Plan plan) {
+        try {
+            FilePage page = FilePage.open(
+                    new FilePage.Settings(
+                            plan.host(), plan.port(), plan.code(), ownName(), plan.into(), new Watching(plan.watch())),
+                    plan.contents(),
+                    plan.text());
+            return new OpenTable(page);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot listen at " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any that is free");
+        }
+    }
+
+    private record OpenTable(FilePage page) implements FileTable {
+        @Override
+        public boolean isTaking() {
+            return page.isTaking();
+        }
+
+        @Override
+        public int port() {
+            return page.port();
+        }
+
+        @Override
+        public void close() {
+            page.close();
+        }
+    }
+
+    private record Watching(FileTable.Watch watch) implements FilePage.Watch {
+        @Override
+        public void entered(String who) {
+            watch.entered(who);
+        }
+
+        @Override
+        public void gave(String what, long bytes, String who) {
+            watch.gave(what, bytes, who);
+        }
+
+        @Override
+        public void hasAll(String who) {
+            watch.hasAll(who);
+        }
+
+        @Override
+        public void took(String where, long bytes, String who) {
+            watch.took(where, bytes, who);
+        }
+
+        @Override
+        public void problem(String what) {
+            watch.problem(what);
+        }
     }
 
     /** What went wrong with a file, in words. */
@@ -98,7 +288,7 @@ public final class RealWorlds implements Worlds {
     private record Folder(StateFolder folder) implements State {
         @Override
         public Identity identity() {
-            return folder.identity();
+            return folder.storedIdentity();
         }
 
         @Override

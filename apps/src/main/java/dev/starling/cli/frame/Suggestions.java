@@ -4,6 +4,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -25,6 +29,24 @@ public final class Suggestions {
         String first = e.getUnmatched().isEmpty() ? "" : e.getUnmatched().getFirst();
         int equals = first.indexOf('=');
         return !first.startsWith("-") ? "" : equals < 0 ? first : first.substring(0, equals);
+    }
+
+    /** The first long option of a command line that the command does not have; empty where it has all. */
+    public static Optional<String> mistyped(CommandSpec command, List<String> arguments) {
+        Map<String, OptionSpec> known = command.optionsMap();
+        for (int at = 0; at < arguments.size() && !arguments.get(at).equals("--"); at++) {
+            String argument = arguments.get(at);
+            int equals = argument.indexOf('=');
+            OptionSpec option = known.get(equals < 0 ? argument : argument.substring(0, equals));
+            if (option == null && argument.startsWith("--")) {
+                return Optional.of(argument);
+            }
+            if (option != null && equals < 0 && option.arity().min() > 0) {
+                // Its value may look like anything.
+                at++;
+            }
+        }
+        return Optional.empty();
     }
 
     /** What follows "there is no NAME"; empty where none of the names is near. */

@@ -14,5 +14,5 @@ public record WebFiles(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Path trusted) {
-    static final WebFiles NONE = new WebFiles(null, null, null);
+    public static final WebFiles NONE = new WebFiles(null, null, null);
 }

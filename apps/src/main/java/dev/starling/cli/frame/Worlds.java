@@ -1,11 +1,13 @@
 package dev.starling.cli.frame;
 
 import dev.starling.core.IpAddress;
+import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
+import dev.starling.transfer.Mailboxes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,16 @@ public interface Worlds {
     }
 
     /**
+     * The same, for one who serves others, and goes on when one request has failed.
+     *
+     * @param failed takes sentences for people about what did not end well, and concerns nobody else; on any thread
+     * @param broken told when a peer has ended by itself; on any thread
+     */
+    default World open(Consumer<String> failed, Runnable broken, WebFiles files) {
+        return open(failed, files);
+    }
+
+    /**
      * Takes hold of a state folder, making it where there is none.
      *
      * @param warnings takes sentences for people, on any thread
@@ -45,6 +57,11 @@ public interface Worlds {
 
     /** This machine's addresses, those that others can reach first. */
     List<IpAddress> ownAddresses();
+
+    /** What people call this machine; empty where it has no name. */
+    default String ownName() {
+        return "";
+    }
 
     /** From now on Ctrl-C and the like end a command by {@code stop}, and the process only at the second time. */
     void signalsTo(Stop stop);
@@ -67,10 +84,42 @@ public interface Worlds {
         return List.of();
     }
 
+    /** Files and folders of this machine. */
+    default FileDoor files() {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no files");
+    }
+
     /** What ends an answer. */
     interface Answering extends AutoCloseable {
         @Override
         void close();
+    }
+
+    /**
+     * Lets browsers into rooms, with the page of each.
+     *
+     * @throws CommandFailed when nobody can listen there
+     */
+    default Door door(BrowserRooms rooms, Door.Plan plan) {
+        throw new CommandFailed("there are no browsers in this world");
+    }
+
+    /**
+     * Lets programs come to mailboxes by WebSocket.
+     *
+     * @throws CommandFailed when nobody can listen there
+     */
+    default Door door(Mailboxes mailboxes, String host, int port) {
+        throw new CommandFailed("there are no WebSockets in this world");
+    }
+
+    /**
+     * Lets browsers fetch files and leave some.
+     *
+     * @throws CommandFailed when nobody can listen there
+     */
+    default FileTable table(FileTable.Plan plan) {
+        throw new CommandFailed("there are no browsers in this world");
     }
 
     /** Secret keys in files. */
@@ -98,6 +147,7 @@ public interface Worlds {
 
     /** A peer's state folder. */
     interface State extends AutoCloseable {
+        /** The one that it keeps, also a new one; fails where it cannot keep any. */
         Identity identity();
 
         PeerStore store();

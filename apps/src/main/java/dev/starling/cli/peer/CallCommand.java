@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.PeerAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -73,7 +74,7 @@ public final class CallCommand extends CliCommand {
                     "PROTOCOL is a line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id + "\"");
         }
         OutputStream out = shell().outIsTerminal() ? new TerminalBytes(shell().out()) : shell().out();
-        try (HostSession session = HostSession.open(shell(), console, settings, meeting::apply)) {
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
             StreamWire wire = new StreamWire(session.stop());
             session.peer().onConnection(wire::onEvent);
             Connection connection = session.connect(to, settings).connection();

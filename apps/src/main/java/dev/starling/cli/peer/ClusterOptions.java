@@ -2,6 +2,7 @@ package dev.starling.cli.peer;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.text.Texts;

@@ -1,8 +1,8 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
@@ -14,7 +14,6 @@ import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.topics.Gossip;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -95,17 +94,8 @@ public final class HostCommand extends CliCommand {
                     "Find peers of the local network by multicast DNS, connect to them, and let them find this one.")
     private boolean mdns;
 
-    @Option(
-            names = "--map-ports",
-            paramLabel = "LEASE",
-            arity = "0..1",
-            fallbackValue = "2h",
-            converter = Durations.class,
-            order = 13,
-            description =
-                    "Ask the home's router to let strangers in (PCP, NAT-PMP or UPnP), for so long at a time (2h);"
-                            + " taken back at the end.")
-    private Duration mapPorts = Duration.ZERO;
+    @Mixin
+    private final RouterOptions router = new RouterOptions();
 
     @Option(
             names = "--bootstrap",
@@ -157,7 +147,8 @@ public final class HostCommand extends CliCommand {
     @Override
     public int run(Console console) {
         settings.check(this);
-        boolean everywhere = mdns || !mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isHere(address));
+        boolean everywhere =
+                mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isHere(address));
         List<Multiaddr> addresses =
                 listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? EVERYWHERE : HERE)) : listen;
         if (certificateKey != null && certificate == null) {
@@ -168,11 +159,11 @@ public final class HostCommand extends CliCommand {
         }
         WebFiles files = new WebFiles(certificate, certificateKey, settings.trust);
         HostEvents events = new HostEvents(console);
-        try (HostSession session = HostSession.open(shell(), console, settings, files, o -> {
+        try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
                     announced.forEach(address -> o.announce(address.toString()));
                     bootstrap.forEach(address -> o.bootstrap(address.toString()));
-                    o.mapPorts(mapPorts).onPortMapping(console::note);
+                    o.mapPorts(router.mapPorts).onPortMapping(console::note);
                     o.mdns(mdns).mdnsDials(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
                 });

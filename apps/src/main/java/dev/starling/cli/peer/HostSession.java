@@ -3,11 +3,11 @@ package dev.starling.cli.peer;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.Waiting;
 import dev.starling.cli.frame.WebFiles;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.encoding.Multiaddr;
@@ -19,10 +19,6 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * process exits.
  */
 public final class HostSession implements AutoCloseable {
-    /** How long a stop can go unnoticed. */
-    private static final long SLICE_MS = 50;
     /** What reasons say where the time has run out. */
     private static final List<String> LATE = List.of("in time", "too long", " yet");
 
@@ -57,27 +51,38 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a host and turns signals into its end. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
-        return open(shell, console, settings, new WebFiles(null, null, settings.trust), more);
+        return open(shell, console, settings, new WebFiles(null, null, settings.trust), /* serves= */ false, more);
     }
 
-    /** The same, for one that also listens for WebSockets over TLS. */
-    static HostSession open(
+    /** The same, for one that serves strangers until it is stopped, also over TLS: what fails with one of them is told. */
+    static HostSession serving(
             Shell shell, Console console, HostSettings settings, WebFiles files, Consumer<PeerOptions> more) {
+        return open(shell, console, settings, files, /* serves= */ true, more);
+    }
+
+    private static HostSession open(
+            Shell shell,
+            Console console,
+            HostSettings settings,
+            WebFiles files,
+            boolean serves,
+            Consumer<PeerOptions> more) {
         Stop stop = new Stop();
         shell.worlds().signalsTo(stop);
         Worlds.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         AtomicBoolean closing = new AtomicBoolean();
-        // A peer that broke, or a handler that threw, leaves nothing to wait for; what goes wrong at the end is only
-        // told.
+        // Where a handler threw, there is nothing to wait for, unless others are served; what goes wrong at the end is
+        // only told.
         World world = shell.worlds()
                 .open(
                         problem -> {
-                            if (closing.get()) {
+                            if (serves || closing.get()) {
                                 console.note(problem);
                             } else {
                                 stop.because(new CommandFailed(problem));
                             }
                         },
+                        () -> stop.because(PeerSession.broken()),
                         files);
         try {
             Identity identity = shell.worlds().identity(settings.key, state, world);
@@ -153,37 +158,7 @@ public final class HostSession implements AutoCloseable {
      * @throws Stop.Stopped on Ctrl-C
      */
     public <T> T await(String name, Supplier<T> blocking) {
-        stop.check();
-        CompletableFuture<T> result = new CompletableFuture<>();
-        world.spawn(name, () -> complete(result, blocking));
-        while (true) {
-            try {
-                return result.get(SLICE_MS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException notYet) {
-                stop.check();
-            } catch (InterruptedException e) {
-                stop.with(ExitCode.FAILED);
-            } catch (ExecutionException e) {
-                stop.check();
-                throw cause(e);
-            }
-        }
-    }
-
-    private static <T> void complete(CompletableFuture<T> result, Supplier<T> blocking) {
-        try {
-            result.complete(blocking.get());
-        } catch (RuntimeException | Error e) {
-            result.completeExceptionally(e);
-        }
-    }
-
-    private static RuntimeException cause(ExecutionException e) {
-        return switch (e.getCause()) {
-            case RuntimeException failure -> failure;
-            case Error error -> throw error;
-            case null, default -> new IllegalStateException(e);
-        };
+        return Waiting.of(world, stop, name, blocking);
     }
 
     private static void close(World world, Worlds.@Nullable State state) {

@@ -4,9 +4,11 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,7 +21,8 @@ public final class HostSettings {
             paramLabel = "LIST",
             split = ",",
             order = 30,
-            description = "How connections are secured, preferred first: noise, tls or both. Default: noise,tls.")
+            description = "How connections are secured, preferred first: noise, tls or both. Default: noise,tls; for"
+                    + " files tls,noise.")
     List<String> security = KNOWN;
 
     @Option(
@@ -59,6 +62,13 @@ public final class HostSettings {
 
     public HostSettings() {}
 
+    /** For commands that move much, which costs TLS with AES half of what it costs Noise with ChaCha20. */
+    public static HostSettings forBulk() {
+        HostSettings settings = new HostSettings();
+        settings.security = KNOWN.reversed();
+        return settings;
+    }
+
     /** Where identity and acquaintances are kept; null for nowhere. */
     public @Nullable Path state() {
         return state;
@@ -67,6 +77,12 @@ public final class HostSettings {
     /** Whether a file with a key is named. */
     public boolean hasKey() {
         return key != null;
+    }
+
+    /** Whose key the file has that is named; empty where none is. */
+    public Optional<PeerId> ofKey(Worlds worlds) {
+        return Optional.ofNullable(key)
+                .map(file -> worlds.keys().read(file, false).peerId());
     }
 
     public Duration timeout() {

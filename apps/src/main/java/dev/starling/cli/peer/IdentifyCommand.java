@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.PeerAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -56,7 +57,7 @@ public final class IdentifyCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         Multiaddr to = meeting.required(address, this);
-        try (HostSession session = HostSession.open(shell(), console, settings, meeting::apply)) {
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
             Connection connection = session.connect(to, settings).connection();
             Connection.Identified identified = session.await(
                             "identify", () -> connection.identified().await(settings.timeout))

@@ -1,8 +1,13 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.PeerAddress;
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +22,9 @@ final class MeetingOptions {
             converter = StreamAddress.class,
             order = 20,
             description =
-                    "A peer that the other one is connected with, too, such as 'starling seed --relay': with it a peer"
-                            + " id is enough, also where both are behind NATs; may be repeated.")
+                    "A peer that the other one is connected with, too, such as 'starling seed --relay', or a member of the"
+                            + " same Kademlia network: with it a peer id is enough, also where both are behind NATs; may be"
+                            + " repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
     MeetingOptions() {}
@@ -33,21 +39,44 @@ final class MeetingOptions {
         return to;
     }
 
-    /** Routers let the other side in at a port on which we listen. */
-    void apply(PeerOptions options) {
-        if (bootstrap.isEmpty()) {
-            return;
+    /** Opens a host that reaches whoever is named by a peer id alone. */
+    HostSession open(Shell shell, Console console, HostSettings settings, Multiaddr to) {
+        HostSession session = HostSession.open(shell, console, settings, this::apply);
+        if (PeerAddress.isId(to)) {
+            // Those to begin with may relay for the other one, or serve a Kademlia network that knows where it is.
+            DhtMode.CLIENT.join(session.peer(), isHere());
         }
-        List<IpAddress> known = bootstrap.stream()
+        return session;
+    }
+
+    private List<IpAddress> known() {
+        return bootstrap.stream()
                 .flatMap(address -> address.endpoint().stream())
                 .map(endpoint -> endpoint.ip())
                 .toList();
-        boolean here = known.size() == bootstrap.size() && known.stream().allMatch(IpAddress::isLoopback);
+    }
+
+    private boolean isHere() {
+        List<IpAddress> known = known();
+        return known.size() == bootstrap.size() && known.stream().allMatch(IpAddress::isLoopback);
+    }
+
+    /** Routers let the other side in at a port on which we listen. */
+    private void apply(PeerOptions options) {
+        if (bootstrap.isEmpty()) {
+            return;
+        }
+        List<IpAddress> known = known();
+        boolean here = isHere();
+        // Who begins with peers on QUIC is seen there at a port of UDP, by which others come in as well.
+        List<String> ways = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1))
+                ? List.of("/tcp/0", "/udp/0/quic-v1")
+                : List.of("/tcp/0");
         if (known.size() < bootstrap.size() || known.stream().anyMatch(IpAddress::v4)) {
-            options.listen(here ? "/ip4/127.0.0.1/tcp/0" : "/ip4/0.0.0.0/tcp/0");
+            ways.forEach(way -> options.listen((here ? "/ip4/127.0.0.1" : "/ip4/0.0.0.0") + way));
         }
         if (known.stream().anyMatch(ip -> !ip.v4())) {
-            options.listen(here ? "/ip6/::1/tcp/0" : "/ip6/::/tcp/0");
+            ways.forEach(way -> options.listen((here ? "/ip6/::1" : "/ip6/::") + way));
         }
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }

@@ -1,5 +1,7 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.TurnServerAddress;
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;

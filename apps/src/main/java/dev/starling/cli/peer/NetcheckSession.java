@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;

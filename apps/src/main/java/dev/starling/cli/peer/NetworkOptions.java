@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Worlds;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -53,6 +55,9 @@ final class NetworkOptions {
             description = "This peer's identity: a key of any format that 'starling key' knows, in place of --state's.")
     @Nullable
     Path key;
+
+    @Mixin
+    final RouterOptions router = new RouterOptions();
 
     NetworkOptions() {}
 

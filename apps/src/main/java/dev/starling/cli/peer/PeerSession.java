@@ -4,6 +4,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.WebFiles;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
@@ -48,18 +49,43 @@ final class PeerSession implements AutoCloseable {
      */
     static PeerSession open(
             Shell shell, Console console, NetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
+        return open(shell, console, network, listen, /* serves= */ false, more);
+    }
+
+    /** The same, for one that serves strangers until it is stopped: what fails with one of them is told. */
+    static PeerSession serving(
+            Shell shell, Console console, NetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
+        return open(shell, console, network, listen, /* serves= */ true, more);
+    }
+
+    /** Why a command ends whose peer has ended by itself; the defect has been told. */
+    static CommandFailed broken() {
+        return new CommandFailed("the peer has ended by itself, which is a defect of Starling; start it anew");
+    }
+
+    private static PeerSession open(
+            Shell shell,
+            Console console,
+            NetworkOptions network,
+            Endpoint listen,
+            boolean serves,
+            Consumer<PeerOptions> more) {
         Stop stop = new Stop();
         shell.worlds().signalsTo(stop);
         List<String> bootstrap = network.bootstrap.stream()
                 .map(a -> a.endpoint(shell.worlds()).toString())
                 .toList();
         Worlds.State state = network.state == null ? null : openState(network.state, shell, console);
-        // A peer that broke, or a handler that threw, leaves nothing to wait for.
-        World world = shell.worlds().open(problem -> stop.because(new CommandFailed(problem)));
+        // Where a handler threw, there is nothing to wait for, unless others are served.
+        Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
+        World world = shell.worlds().open(problems, () -> stop.because(broken()), WebFiles.NONE);
         try {
             Identity identity = shell.worlds().identity(network.key, state, world);
             Peer peer = world.peer(identity, options -> {
-                options.listen(listen.toString()).bootstrap(bootstrap);
+                options.listen(listen.toString())
+                        .bootstrap(bootstrap)
+                        .mapPorts(network.router.mapPorts)
+                        .onPortMapping(console::note);
                 if (state != null) {
                     options.store(state.store());
                 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.PeerAddress;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -69,7 +70,7 @@ public final class PerfCommand extends CliCommand {
     private final MeetingOptions meeting = new MeetingOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = HostSettings.forBulk();
 
     public PerfCommand(Shell shell) {
         super(shell);
@@ -83,7 +84,7 @@ public final class PerfCommand extends CliCommand {
         }
         Multiaddr to = meeting.required(address, this);
         Progress progress = new Progress(shell(), true);
-        try (HostSession session = HostSession.open(shell(), console, settings, meeting::apply)) {
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
             HostSession.Reached reached = session.connect(to, settings);
             for (int run = 1; run <= runs; run++) {
                 Measured measured = measure(session, reached.connection(), progress);

@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.PeerAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -33,8 +34,8 @@ import picocli.CommandLine.Parameters;
             "With --json each answer is {\"event\":\"pong\",\"seq\",\"rttMs\"}, a ping without answer"
                     + " {\"event\":\"lost\",\"seq\",\"reason\"}, and the last line {\"event\":\"summary\",\"peerId\",\"sent\","
                     + "\"received\",\"minMs\",\"meanMs\",\"maxMs\",\"connectMs\",\"path\",\"method\",\"relayedMs\",\"directMs\"}:"
-                    + " path is direct or relayed, method is dialed, tcp-open or relayed, and the times are those until there"
-                    + " was a connection of each kind."
+                    + " path is direct or relayed, method is dialed, tcp-open, punched or relayed, and the times are those until"
+                    + " there was a connection of each kind."
         },
         footer = {
             "  starling ping /ip4/127.0.0.1/tcp/4001",
@@ -84,7 +85,7 @@ public final class PingCommand extends CliCommand {
             throw usage("--count is at least 1, not " + count);
         }
         Multiaddr to = meeting.required(address, this);
-        try (HostSession session = HostSession.open(shell(), console, settings, meeting::apply)) {
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
             PathWatch paths = new PathWatch(session);
             HostSession.Reached reached = paths.first(session.connect(to, settings));
             Tally tally = new Tally();

@@ -11,6 +11,7 @@ import dev.starling.relay.RelayLimits;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.swarm.SwarmConfig;
 import dev.starling.topics.RendezvousPoint;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -40,7 +41,7 @@ final class RelayOptions {
             paramLabel = "BYTES",
             order = 21,
             converter = ByteSize.class,
-            description = "How much --relay and --turn carry for one user in a second. Default: 1MiB.")
+            description = "How much --relay, --turn and --transit carry for one user in a second. Default: 1MiB.")
     private @Nullable Long rate;
 
     RelayOptions() {}
@@ -48,7 +49,7 @@ final class RelayOptions {
     /** Refuses what picocli cannot know to be wrong. */
     void check(CliCommand command, boolean turn) {
         if (rate != null && !relay && !turn) {
-            throw command.usage("--relay-rate goes with --relay or --turn");
+            throw command.usage("--relay-rate goes with --relay, --turn or --transit");
         }
         if (rate != null && (rate < 1024 || rate > 1L << 32)) {
             throw command.usage("--relay-rate is 1KiB to 4GiB a second, not " + rate);
@@ -67,19 +68,28 @@ final class RelayOptions {
         return rate == null ? RATE : rate;
     }
 
-    void apply(PeerOptions options, Endpoint listen) {
+    /** @param stun where STUN is answered; nowhere for an empty list */
+    void apply(PeerOptions options, Endpoint listen, List<Endpoint> stun) {
         if (relay) {
             options.listen(Multiaddr.of(listen, "tcp").toString())
                     .swarm(before -> SwarmConfig.ofMany(PEERS))
-                    .protocol(new RelayService(new RelayLimits(
-                            HOUR_SECONDS,
-                            PEERS,
-                            PEERS_OF_IP,
-                            CIRCUITS,
-                            CIRCUITS_OF_PEER,
-                            CircuitLimit.NONE,
-                            bytesPerSecond())))
+                    .protocol(new RelayService(
+                            new RelayLimits(
+                                    HOUR_SECONDS,
+                                    PEERS,
+                                    PEERS_OF_IP,
+                                    CIRCUITS,
+                                    CIRCUITS_OF_PEER,
+                                    CircuitLimit.NONE,
+                                    bytesPerSecond()),
+                            ports(stun)))
                     .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
         }
+    }
+
+    /** Those of the first address; none where the system chooses them. */
+    private static List<Integer> ports(List<Endpoint> stun) {
+        List<Integer> ports = stun.stream().limit(2).map(Endpoint::port).toList();
+        return ports.contains(0) ? List.of() : ports;
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"addrs\"}, with --relay also"
-                    + " \"relay\", with --stun \"stun\","
+                    + " \"relay\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
                     + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}."
         },
         footer = {
@@ -47,11 +48,14 @@ public final class SeedCommand extends CliCommand {
     @Mixin
     private final TurnOptions turn = new TurnOptions();
 
+    @Mixin
+    private final WormholeOptions wormhole = new WormholeOptions();
+
     @Option(
             names = "--all",
             order = 26,
             description =
-                    "All that a public node can do for others: --relay --stun --turn, and a member of the Kademlia network.")
+                    "All that a public node can do for others: --relay --stun --turn --mailbox --transit, and a member of the Kademlia network.")
     private boolean all;
 
     public SeedCommand(Shell shell) {
@@ -61,17 +65,19 @@ public final class SeedCommand extends CliCommand {
     @Override
     public int run(Console console) {
         network.check(this);
-        relay.check(this, turn.wanted(all));
+        relay.check(this, turn.wanted(all) || wormhole.relays());
+        wormhole.check(this);
         turn.check(this, all);
         if (all) {
             relay.want();
+            wormhole.want();
         }
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
         List<Endpoint> reflecting = stun.sockets(this, listen, turn.wanted(all));
-        try (PeerSession session = PeerSession.open(shell(), console, network, listen, o -> {
+        try (PeerSession session = PeerSession.serving(shell(), console, network, listen, o -> {
             o.indexed(true);
-            relay.apply(o, listen);
+            relay.apply(o, listen, reflecting);
         })) {
             if (all) {
                 DhtMode.SERVER.join(
@@ -87,7 +93,10 @@ public final class SeedCommand extends CliCommand {
             List<Endpoint> reflectors = lending.isPresent()
                     ? StunOptions.serve(session, reflecting, lending.get().machine())
                     : StunOptions.serve(session, reflecting, new StunServerMachine(StunServerMachine.Config.DEFAULT));
-            SeedLines lines = new SeedLines(session.peer(), relay.wanted(), reflectors, lending, shell().worlds());
+            WormholeOptions.Serving files = wormhole.serve(
+                    this, session, listen, SeedLines.shown(session.peer(), shell().worlds()), relay.bytesPerSecond());
+            SeedLines lines =
+                    new SeedLines(session.peer(), relay.wanted(), reflectors, lending, files, shell().worlds());
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
             Worlds.Answering answering = shell().worlds().answer(shell().environment(), status::text);
             try {
@@ -95,6 +104,7 @@ public final class SeedCommand extends CliCommand {
                 session.stop().await();
             } finally {
                 answering.close();
+                files.close();
             }
             return ExitCode.DONE;
         }

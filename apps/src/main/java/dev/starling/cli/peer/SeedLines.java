@@ -14,9 +14,15 @@ import java.util.Optional;
  *
  * @param reflectors the sockets that answer STUN; empty for none
  * @param lending what lends addresses
+ * @param files what helps those who send files
  */
 record SeedLines(
-        Peer peer, boolean relays, List<Endpoint> reflectors, Optional<TurnOptions.Ready> lending, Worlds worlds) {
+        Peer peer,
+        boolean relays,
+        List<Endpoint> reflectors,
+        Optional<TurnOptions.Ready> lending,
+        WormholeOptions.Serving files,
+        Worlds worlds) {
     JsonLine json() {
         Endpoint bound = peer.localEndpoint();
         JsonLine line = JsonLine.event("listening")
@@ -34,6 +40,7 @@ record SeedLines(
         if (!reflectors.isEmpty()) {
             line.with("stun", texts(reflectors));
         }
+        files.json(line);
         lending.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
         return line;
     }
@@ -52,7 +59,7 @@ record SeedLines(
             text.append("\nanswers STUN at ").append(String.join(", ", texts(reflectors)));
         }
         lending.ifPresent(ready -> text.append(ready.text(reflectors.getFirst().port())));
-        return text.toString();
+        return text.append(files.text()).toString();
     }
 
     private List<String> addresses() {
@@ -65,6 +72,15 @@ record SeedLines(
 
     /** What others can use in place of a wildcard: this machine's addresses of the same family. */
     private List<Endpoint> reachable() {
+        return reachable(peer, worlds);
+    }
+
+    /** The first of these. */
+    static Endpoint shown(Peer peer, Worlds worlds) {
+        return reachable(peer, worlds).getFirst();
+    }
+
+    private static List<Endpoint> reachable(Peer peer, Worlds worlds) {
         Endpoint bound = peer.localEndpoint();
         if (!bound.ip().isAny()) {
             return List.of(bound);

@@ -8,6 +8,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Paint;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.encoding.Multiaddr;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,13 @@ public final class StatusCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
+    private static boolean onlyHere(JsonNode addresses) {
+        return addresses
+                .valueStream()
+                .map(address -> Multiaddr.parse(address.asString()).endpoint())
+                .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
+    }
+
     private static String text(JsonNode said, Paint paint) {
         List<String> lines = new ArrayList<>();
         lines.add(paint.strong(said.path("command").asString() + " "
@@ -56,7 +64,7 @@ public final class StatusCommand extends CliCommand {
                 + switch (said.path("reached").asString()) {
                     case "directly" -> "by everybody";
                     case "by-relay" -> "by everybody, by way of a relay";
-                    default -> "by the local network only";
+                    default -> onlyHere(said.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
         said.path("addrs").forEach(address -> lines.add("  " + address.asString()));
         if (said.path("links").asLong() > 0) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Worlds;

@@ -2,6 +2,7 @@ package dev.starling.cli.peer;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;

@@ -4,20 +4,27 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Series;
 import dev.starling.testbed.lab.Summary;
+import dev.starling.testbed.lab.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** A simulation that is an experiment of the laboratory: its runs are independent, so several go at once. */
-abstract class ExperimentSimulation extends Simulation {
+abstract class ExperimentSimulation extends Simulation implements Work {
     private static final int RUNS = 10;
     private static final int THREADS_MAX = 64;
+    /** What changes neither a run's numbers nor belongs to one run. */
+    private static final Set<String> NOT_OF_THE_EXPERIMENT =
+            Set.of("--seeds", "--seed", "--threads", "--cluster", "--cost");
 
     @Option(
             names = "--threads",
@@ -26,7 +33,15 @@ abstract class ExperimentSimulation extends Simulation {
             description = "Runs at once. The numbers do not depend on it. Default: ${DEFAULT-VALUE}.")
     private int threads = 1;
 
-    @Option(names = "--cost", order = 54, description = "Say at the end how much CPU time and heap the runs took.")
+    @Option(
+            names = "--cluster",
+            paramLabel = "HOST:PORT",
+            order = 54,
+            converter = ClusterAddress.Converter.class,
+            description = "Also on machines that run 'starling lab member'.")
+    private List<ClusterAddress> cluster = List.of();
+
+    @Option(names = "--cost", order = 55, description = "Say at the end how much CPU time and heap the runs took.")
     private boolean cost;
 
     ExperimentSimulation(Shell shell, int peers) {
@@ -51,10 +66,39 @@ abstract class ExperimentSimulation extends Simulation {
             throw usage("--threads takes 1 to " + THREADS_MAX + ", not " + threads);
         }
         Experiment experiment = experiment();
-        List<Outcome> outcomes = new ArrayList<>();
         Duration before = cpu();
+        boolean held;
+        if (cluster.isEmpty()) {
+            held = tell(console, progress, each -> Series.run(experiment, firstSeed, count, threads, each));
+        } else {
+            try (Machines machines = Machines.of(shell(), console, progress, threads, cluster)) {
+                held = tell(console, progress, machines.crew());
+            }
+        }
+        if (cost) {
+            tellCost(console, cpu().minus(before).toMillis() / 1000.0);
+        }
+        return held;
+    }
+
+    @Override
+    public final List<Sweep> sweeps() {
+        List<String> words = new ArrayList<>(List.of(SimulateCommand.NAME, commandName()));
+        words.addAll(givenWords(NOT_OF_THE_EXPERIMENT));
+        return List.of(new Sweep(words, experiment(), firstSeed(), count()));
+    }
+
+    @Override
+    public final boolean tell(Console console, Progress progress, Crew crew) {
+        return tell(console, progress, crew.ask(sweeps().getFirst())::each);
+    }
+
+    /** @param runs tells each outcome, in the order of the seeds */
+    private boolean tell(Console console, Progress progress, Consumer<Consumer<Outcome>> runs) {
+        int count = count();
+        List<Outcome> outcomes = new ArrayList<>();
         progress.at("simulating", 0, count);
-        Series.run(experiment, firstSeed, count, threads, outcome -> {
+        runs.accept(outcome -> {
             outcomes.add(outcome);
             progress.clear();
             console.result(() -> LabLines.run(outcome), () -> LabLines.text(outcome));
@@ -63,9 +107,6 @@ abstract class ExperimentSimulation extends Simulation {
         progress.clear();
         Summary summary = new Summary(outcomes);
         console.result(() -> LabLines.summary(summary), () -> LabLines.text(summary));
-        if (cost) {
-            tellCost(console, cpu().minus(before).toMillis() / 1000.0);
-        }
         return outcomes.stream().allMatch(this::holds);
     }
 

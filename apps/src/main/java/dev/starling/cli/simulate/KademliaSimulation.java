@@ -15,9 +15,10 @@ import picocli.CommandLine.Option;
         header = "A Kademlia network: members that come and go, long ways, hostile neighbours.",
         description = {
             "churn prints found, the share of searches for a member that succeed, closest and provided, how long they took,"
-                    + " and messages of a member in a second. hops prints how many peers lead to the closest one, and rounds"
-                    + " until a lookup is over, among up to millions. eclipse prints success, the share of searches that find"
-                    + " a provider whom members close to the key hide."
+                    + " and messages of a member in a second; in the beginning members know each other as after 20 minutes."
+                    + " hops prints how many peers lead to the closest one, and rounds until a lookup is over, among up to"
+                    + " millions. eclipse prints success, the share of searches that find a provider whom members close to the"
+                    + " key hide."
         },
         footer = {
             "  starling simulate kademlia --peers 10000 --churn 0.5 --seed 1",

@@ -6,31 +6,26 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Share;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.testbed.lab.Catalogue;
 import dev.starling.testbed.lab.Claim;
 import dev.starling.testbed.lab.Comparison;
+import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Experiment;
-import dev.starling.testbed.lab.Finding;
-import dev.starling.testbed.lab.LabReport;
-import dev.starling.testbed.lab.LabStore;
-import dev.starling.testbed.lab.Laboratory;
 import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Series;
 import dev.starling.testbed.lab.Summary;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -49,14 +44,22 @@ import picocli.CommandLine.Parameters;
                     + " threads.",
             "",
             "compare shows ways to reach everybody side by side: copies a living peer, the share of the living that is reached,"
-                    + " and the links or rounds that it takes, with --dead of the peers dead and nobody the wiser."
+                    + " and the links or rounds that it takes, with --dead of the peers dead and nobody the wiser.",
+            "",
+            "member lends this machine to 'lab run --cluster' and 'simulate --cluster'. manifest prints a Kubernetes Job for a"
+                    + " command's runs, share does those of one pod, gather puts the pods' logs together."
         },
         footer = {
             "  starling lab list",
             "  starling lab run infect-and-die",
             "  starling lab run demers-table-3 --json",
             "  starling lab run all --out lab-results",
-            "  starling lab compare --peers 10000 --dead 0.3"
+            "  starling lab compare --peers 10000 --dead 0.3",
+            "  starling lab member --listen 192.0.2.7:5701",
+            "  starling lab run all --cluster 192.0.2.7:5701",
+            "  starling lab manifest --pods 20 -- simulate gossip --peers 100000 --runs 1000",
+            "  starling lab share --pods 20 -- simulate gossip --peers 100000 --runs 1000",
+            "  starling lab gather shares.jsonl"
         })
 public final class LabCommand extends CliCommand {
     private static final List<ActionHelp> HELP = List.of(
@@ -70,19 +73,58 @@ public final class LabCommand extends CliCommand {
                     "CLAIM|all",
                     "Try one claim, or all, and say of each whether it holds. all goes on where an earlier run was interrupted,"
                             + " and writes report.html, claims.md and findings.jsonl to --out.",
-                    Set.of("--out", "--fresh", "--threads")),
+                    Set.of("--out", "--fresh", "--threads", "--cluster")),
             new ActionHelp(
                     "compare",
                     "",
                     "Show ways to reach everybody side by side: copies a living peer, the share of the living that is reached,"
                             + " and the links or rounds that it takes.",
-                    Set.of("--peers", "--dead", "--runs", "--threads")));
+                    Set.of("--peers", "--dead", "--runs", "--threads")),
+            new ActionHelp(
+                    "member",
+                    "",
+                    "Lend this machine to 'lab run --cluster' and 'simulate --cluster' elsewhere, until Ctrl-C. There is no"
+                            + " password: listen where only machines reach it that you trust.",
+                    Set.of("--listen", "--cluster", "--threads")),
+            new ActionHelp(
+                    "manifest",
+                    "-- COMMAND",
+                    "Print a Kubernetes Job that deals out the runs of 'simulate NAME' or 'lab run' to pods.",
+                    Set.of("--pods", "--image")),
+            new ActionHelp(
+                    "share",
+                    "-- COMMAND",
+                    "Do the runs of one pod, whose number is in JOB_COMPLETION_INDEX, and print them for 'lab gather'.",
+                    Set.of("--pods", "--threads")),
+            new ActionHelp(
+                    "gather",
+                    "FILE|FOLDER|- ...",
+                    "Put together what the pods of a Job have printed, and tell it as the command does that was shared.",
+                    Set.of("--out")));
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "list, run or compare.")
+    private static final Set<String> SHARING = Set.of("manifest", "share", "gather");
+    private static final int PORT = 5701;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "list, run, compare, member, manifest, share or gather.")
     private String action = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The claim to run, or all.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The claim to run, or all; a file to gather; the first word of the command to share.")
     private String name = "";
+
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "MORE",
+            description = "Further files to gather, or the rest of the command to share.")
+    private List<String> more = List.of();
 
     @Option(
             names = "--out",
@@ -98,6 +140,33 @@ public final class LabCommand extends CliCommand {
             paramLabel = "N",
             description = "Runs at once. Default: as many as there are processors.")
     private int threads = Runtime.getRuntime().availableProcessors();
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "HOST:PORT",
+            converter = ClusterAddress.Converter.class,
+            description = "run: also on machines that run 'starling lab member'; member: join those.")
+    private List<ClusterAddress> cluster = List.of();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            converter = ClusterAddress.Converter.class,
+            description = "member: the address by which others reach this machine. Default: 127.0.0.1:5701.")
+    private @Nullable ClusterAddress listen;
+
+    @Option(
+            names = "--pods",
+            paramLabel = "N",
+            description = "manifest, share: how many pods. Default: ${DEFAULT-VALUE}.")
+    private int pods = 10;
+
+    @Option(
+            names = "--image",
+            paramLabel = "NAME",
+            description =
+                    "manifest: the container of dist/container, as the cluster names it. Default: starling:VERSION.")
+    private @Nullable String image;
 
     @Option(names = "--peers", paramLabel = "N", description = "compare: how many peers. Default: ${DEFAULT-VALUE}.")
     private int peers = 1000;
@@ -126,6 +195,17 @@ public final class LabCommand extends CliCommand {
         if (threads < 1 || threads > 64) {
             throw usage("--threads takes 1 to 64, not " + threads);
         }
+        if (!more.isEmpty() && !SHARING.contains(action)) {
+            throw usage("what is \"" + more.getFirst() + "\"?");
+        }
+        try {
+            return act(console);
+        } catch (Crew.Refused e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int act(Console console) {
         switch (action) {
             case "list" -> {
                 if (!name.isEmpty()) {
@@ -137,11 +217,19 @@ public final class LabCommand extends CliCommand {
                 if (name.isEmpty()) {
                     throw usage("run which claim? Try all, or one that starling lab list names");
                 }
-                runNamed(console);
+                tell(console, claims());
             }
             case "compare" -> compare(console);
-            case "" -> throw usage("list, run or compare?");
-            default -> throw usage("there is no \"" + action + "\"; there are: list, run, compare");
+            case "member" -> member(console);
+            case "manifest" -> sharing().manifest(console, image);
+            case "share" -> sharing().share(console, threads);
+            case "gather" -> {
+                return sharing().gather(console);
+            }
+            case "" -> throw usage("list, run, compare, member, manifest, share or gather?");
+            default ->
+                throw usage("there is no \"" + action
+                        + "\"; there are: list, run, compare, member, manifest, share, gather");
         }
         return ExitCode.DONE;
     }
@@ -201,104 +289,38 @@ public final class LabCommand extends CliCommand {
         });
     }
 
-    private void runNamed(Console console) {
+    private Sharing sharing() {
+        List<String> words = new ArrayList<>(name.isEmpty() ? List.of() : List.of(name));
+        words.addAll(more);
+        return new Sharing(this, action, words, pods, out);
+    }
+
+    private LabRun claims() {
+        try {
+            return LabRun.of(name, out, fresh);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void tell(Console console, Work work) {
         Progress progress = new Progress(shell(), true);
-        if (name.equals("all")) {
-            try {
-                runAll(console, progress);
-            } catch (IOException e) {
-                throw new CommandFailed("cannot keep findings in " + out + ": " + Problems.text(e));
-            }
-            return;
+        try (Machines machines = Machines.of(shell(), console, progress, threads, cluster)) {
+            work.tell(console, progress, machines.crew());
         }
-        Claim claim = Catalogue.find(name)
-                .orElseThrow(() -> usage("there is no claim \"" + name + "\"; see starling lab list"));
-        Finding finding = Laboratory.run(claim, threads, progress);
-        progress.clear();
-        tell(console, finding, false);
     }
 
-    private void runAll(Console console, Progress progress) throws IOException {
-        LabStore store = new LabStore(out);
-        List<Finding> findings = new ArrayList<>();
-        long began = System.nanoTime();
-        int left = Catalogue.CLAIMS.stream()
-                .mapToInt(claim -> claim.points().size())
-                .sum();
-        int done = 0;
-        for (Claim claim : Catalogue.CLAIMS) {
-            Optional<Finding> earlier = fresh ? Optional.empty() : store.read(claim);
-            if (earlier.isEmpty()) {
-                long seconds = done == 0 ? -1 : (System.nanoTime() - began) / 1_000_000_000 * left / done;
-                String time = seconds < 0 ? "" : ", about " + seconds + " s left";
-                Finding finding = Laboratory.run(claim, threads, (step, at, of) -> progress.at(step + time, at, of));
-                store.write(finding);
-                earlier = Optional.of(finding);
-                done += claim.points().size();
-            }
-            left -= claim.points().size();
-            findings.add(earlier.get());
-            progress.clear();
-            tell(console, earlier.get(), earlier.get().seconds() == 0);
+    private void member(Console console) {
+        if (!name.isEmpty()) {
+            throw usage("member takes no name, not \"" + name + "\"");
         }
-        store.report(findings);
-        store.keep(
-                "findings.jsonl",
-                findings.stream().map(finding -> json(finding).end() + "\n").collect(Collectors.joining()));
-        summary(console, findings);
-    }
-
-    private static void tell(Console console, Finding finding, boolean earlier) {
-        console.result(() -> json(finding), () -> {
-            StringBuilder text = new StringBuilder(finding.claim().name() + ": " + LabReport.verdict(finding)
-                    + (earlier ? " (found earlier)" : String.format(Locale.ROOT, " (%.1f s)", finding.seconds())));
-            for (int i = 0; i < finding.measured().size(); i++) {
-                Claim.Point point = finding.claim().points().get(i);
-                Summary.Spread spread = finding.measured().get(i);
-                text.append(String.format(
-                        Locale.ROOT,
-                        "%n  %-20s %s claimed %.5g, measured %.5g (sd %.2g)",
-                        point.label(),
-                        point.number(),
-                        point.claimed(),
-                        spread.mean(),
-                        spread.sd()));
-            }
-            String note = finding.claim().note();
-            return note == null ? text.toString() : text + "\n  " + note;
-        });
-    }
-
-    private static JsonLine json(Finding finding) {
-        return JsonLine.event("finding")
-                .with("claim", finding.claim().name())
-                .with("verdict", finding.verdict().toString())
-                .with("worst", finding.worst())
-                .within("points", points -> {
-                    for (int i = 0; i < finding.measured().size(); i++) {
-                        Claim.Point point = finding.claim().points().get(i);
-                        Summary.Spread spread = finding.measured().get(i);
-                        points.within(
-                                point.label(),
-                                fields -> fields.with("number", point.number())
-                                        .with("claimed", point.claimed())
-                                        .with("within", point.within())
-                                        .with("measured", spread.mean())
-                                        .with("sd", spread.sd())
-                                        .with("runs", point.runs()));
-                    }
-                });
-    }
-
-    private void summary(Console console, List<Finding> findings) {
-        JsonLine line = JsonLine.event("summary").with("claims", findings.size());
-        StringBuilder text = new StringBuilder(findings.size() + " claims:");
-        for (Claim.Verdict verdict : Claim.Verdict.values()) {
-            long count = findings.stream().filter(f -> f.verdict() == verdict).count();
-            line.with(verdict.toString(), count);
-            text.append(" ").append(count).append(" ").append(verdict).append(",");
+        Endpoint at = listen == null ? new Endpoint(IpAddress.LOOPBACK, PORT) : listen.endpoint(shell().worlds());
+        if (at.ip().isAny()) {
+            throw usage("--listen takes the address by which others reach this machine, not " + at);
         }
-        String report = out.resolve("report.html").toString();
-        console.result(() -> line.with("report", report), () -> text + " see " + TerminalText.block(report));
+        List<Endpoint> others = cluster.stream()
+                .map(address -> address.endpoint(shell().worlds()))
+                .toList();
+        LabMember.run(shell(), console, at, others, threads);
     }
 }

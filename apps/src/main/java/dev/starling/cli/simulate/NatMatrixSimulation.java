@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " relay, or none; with srp since the caller was opened, which finds out first what its NAT does. The exit code is 1 where two could not talk at all.",
             "",
             "With --json each pair is {\"event\":\"pair\",\"transport\",\"caller\",\"called\",\"connected\",\"direct\",\"connectedMs\","
-                    + "\"directMs\",\"method\"}, the last line {\"event\":\"summary\",\"transport\",\"pairs\",\"connected\",\"direct\"}."
+                    + "\"directMs\",\"directMsP95\",\"method\"}, the last line {\"event\":\"summary\",\"transport\",\"pairs\",\"connected\",\"direct\"}."
         },
         footer = {
             "  starling simulate nat-matrix",
@@ -44,7 +44,8 @@ final class NatMatrixSimulation extends Simulation {
             names = "--transport",
             paramLabel = "NAME",
             description =
-                    "tcp (libp2p streams) or srp (the Stream Relay Protocol over UDP). Default: ${DEFAULT-VALUE}.")
+                    "tcp (libp2p streams), quic (the same with QUIC as well) or srp (the Stream Relay Protocol over UDP)."
+                            + " Default: ${DEFAULT-VALUE}.")
     private String transport = "tcp";
 
     @Option(
@@ -96,8 +97,8 @@ final class NatMatrixSimulation extends Simulation {
         return Arrays.stream(Transport.values())
                 .filter(one -> one.word().equals(transport))
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("--transport takes tcp or srp, not \"" + transport + "\""));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--transport takes tcp, quic or srp, not \"" + transport + "\""));
     }
 
     private List<NatKind> kinds() {
@@ -129,6 +130,7 @@ final class NatMatrixSimulation extends Simulation {
                 .with("direct", cell.direct());
         time(line, "connectedMs", cell.connectedAfter());
         time(line, "directMs", cell.directAfter());
+        time(line, "directMsP95", cell.directMostlyAfter());
         return line.with("method", cell.way());
     }
 

@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Parameters;
             "  starling simulate gossip --mode push --fanout 1 --peers 10000 --loss 0.5 --runs 20"
         })
 public final class SimulateCommand extends CliCommand {
+    static final String NAME = "simulate";
+
     /** The simulations. A new one is one line here. */
     private static final Commands SIMULATIONS = new Commands(List.of(
             new Commands.Entry("srp", SrpSimulation::new),
@@ -44,12 +47,15 @@ public final class SimulateCommand extends CliCommand {
             new Commands.Entry("walks", WalksSimulation::new),
             new Commands.Entry("freeriders", FreeRidersSimulation::new),
             new Commands.Entry("reputation", ReputationSimulation::new),
+            new Commands.Entry("volunteers", VolunteersSimulation::new),
             new Commands.Entry("kademlia", KademliaSimulation::new),
             new Commands.Entry("anonymity", AnonymitySimulation::new),
             new Commands.Entry("snapshots", SnapshotSimulation::new),
             new Commands.Entry("hosts", HostsSimulation::new),
             new Commands.Entry("topics", TopicsSimulation::new),
-            new Commands.Entry("nat-matrix", NatMatrixSimulation::new)));
+            new Commands.Entry("documents", DocumentsSimulation::new),
+            new Commands.Entry("nat-matrix", NatMatrixSimulation::new),
+            new Commands.Entry("nat-changes", NatChangesSimulation::new)));
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "What to simulate.")
     private String name = "";
@@ -76,6 +82,30 @@ public final class SimulateCommand extends CliCommand {
             }
         }
         return all;
+    }
+
+    /**
+     * A simulation whose runs others can do, from its name and its options.
+     *
+     * @throws IllegalArgumentException where there is none
+     * @throws CommandLine.ParameterException where the options are not its own
+     */
+    static ExperimentSimulation part(Shell shell, List<String> words) {
+        SimulateCommand whole = new SimulateCommand(shell);
+        Commands.Entry entry = words.isEmpty() ? null : SIMULATIONS.find(words.getFirst());
+        if (entry == null) {
+            throw new IllegalArgumentException(
+                    "name one right behind it; there are " + String.join(", ", SIMULATIONS.names()));
+        }
+        if (!(entry.make().apply(shell) instanceof ExperimentSimulation simulation)) {
+            throw new IllegalArgumentException("this one runs on one machine only");
+        }
+        new CommandLine(simulation)
+                .setCommandName("starling " + NAME + " " + entry.name())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExpandAtFiles(false)
+                .parseArgs(whole.respelled(words.subList(1, words.size())).toArray(String[]::new));
+        return simulation;
     }
 
     /** Runs only where no simulation was named. */

@@ -1,10 +1,12 @@
 package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.lab.Crew;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -54,20 +56,30 @@ abstract class Simulation extends CliCommand {
         return peers;
     }
 
-    @Override
-    public final int run(Console console) {
+    final long firstSeed() {
+        return seed == null ? 1 : seed;
+    }
+
+    /** How many runs. */
+    final int count() {
         // An option goes by its longest name here.
         int count = seed != null && !given().contains("--seeds") ? 1 : runs;
         if (count < 1 || count > RUNS_MAX) {
             throw usage("--runs and --seeds take 1 to " + RUNS_MAX + ", not " + count);
         }
+        return count;
+    }
+
+    @Override
+    public final int run(Console console) {
+        int count = count();
         try {
             // Signals keep their own meaning, which is the end at once: there is nothing to put in order.
-            return run(console, new Progress(shell(), true), seed == null ? 1 : seed, count)
-                    ? ExitCode.DONE
-                    : ExitCode.FAILED;
+            return run(console, new Progress(shell(), true), firstSeed(), count) ? ExitCode.DONE : ExitCode.FAILED;
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
+        } catch (Crew.Refused e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
         }
     }
 

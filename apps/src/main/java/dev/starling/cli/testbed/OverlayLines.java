@@ -39,7 +39,7 @@ final class OverlayLines {
                 "p50 ms",
                 "last ms",
                 "links",
-                kind.searches() ? "  transfers: going, done, failed" : "");
+                kind.transfers() ? "  transfers: going, done, failed" : "");
     }
 
     static String text(OverlayKind kind, OverlayRound round) {
@@ -57,7 +57,7 @@ final class OverlayLines {
                 number(round.latencyMsP50()),
                 number(round.latencyMsMax()),
                 round.linksMean(),
-                kind.searches() ? transfers(round) : "");
+                kind.transfers() ? transfers(round) : "");
     }
 
     private static String transfers(OverlayRound round) {
@@ -146,7 +146,7 @@ final class OverlayLines {
                 summary.peers(),
                 summary.rounds().size(),
                 number(100 * shareMean(summary))));
-        if (summary.overlay().searches()) {
+        if (summary.overlay().transfers()) {
             parts.add(summary.transfersDone() + " transfers done, " + summary.transfersFailed() + " failed");
         }
         summary.losses().forEach(loss -> parts.add(text(loss)));

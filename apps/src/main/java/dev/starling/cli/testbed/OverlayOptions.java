@@ -13,16 +13,8 @@ import picocli.CommandLine.Option;
 /** What a testbed of overlays takes besides its peers and its seed. */
 final class OverlayOptions {
     /** Of the testbed's options, those that overlays have no use for. */
-    private static final List<String> OTHERS = List.of(
-            "--topology",
-            "--transport",
-            "--record",
-            "--trace",
-            "--otlp",
-            "--zipkin",
-            "--trace-rate",
-            "--port",
-            "--page");
+    private static final List<String> OTHERS =
+            List.of("--topology", "--transport", "--record", "--trace", "--otlp", "--zipkin", "--trace-rate", "--page");
 
     private static final List<String> OWN = List.of("--kill", "--kill-at", "--rounds", "--gnutella");
     private static final int ROUNDS_MAX = 1_000_000;
@@ -32,8 +24,8 @@ final class OverlayOptions {
     @Option(
             names = "--overlay",
             paramLabel = "NAME",
-            description = "Peers of an overlay instead of the main job: gossip, plumtree, gossipsub, gnutella or"
-                    + " napster.")
+            description = "Peers of an overlay instead of the main job: gossip, plumtree, gossipsub, kademlia, gnutella"
+                    + " or napster.")
     private @Nullable String overlay;
 
     @Option(
@@ -53,7 +45,7 @@ final class OverlayOptions {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "With --overlay: end after so many. Default: until Ctrl-C; simulated 15.")
+            description = "With --overlay: end after so many. Default: until Ctrl-C; simulated without --port 15.")
     private int rounds;
 
     @Option(
@@ -71,15 +63,34 @@ final class OverlayOptions {
      *
      * @param killAt right before this round; before the only one where it is {@code once}
      * @param rounds 0 for until it is stopped
+     * @param page where its page is served, −1 for the usual port; empty for no page
      */
-    record Run(OverlaySettings settings, Optional<Victims> kill, int killAt, int rounds, boolean once) {}
+    record Run(
+            OverlaySettings settings,
+            Optional<Victims> kill,
+            int killAt,
+            int rounds,
+            boolean once,
+            Optional<Integer> page) {
+        boolean simulated() {
+            return settings.listenHost().equals("0.0.0.0");
+        }
+    }
 
     /**
      * What was asked for; empty for the main job.
      *
      * @param action what the testbed is to do; none goes with an overlay
+     * @param port where a page is wanted, −1 where nothing was said; empty where none is
      */
-    Optional<Run> check(CliCommand command, String action, int peers, long seed, boolean simulated, boolean once) {
+    Optional<Run> check(
+            CliCommand command,
+            String action,
+            int peers,
+            long seed,
+            boolean simulated,
+            boolean once,
+            Optional<Integer> port) {
         List<String> given = command.given();
         if (overlay == null) {
             for (String option : OWN) {
@@ -94,15 +105,16 @@ final class OverlayOptions {
         }
         for (String option : OTHERS) {
             if (given.contains(option)) {
-                throw command.usage(option + " does not go with --overlay"
-                        + (option.equals("--port") ? ", which has no page" : ""));
+                throw command.usage(option + " does not go with --overlay");
             }
         }
         OverlaySettings settings = settings(command, peers, seed);
         Optional<Victims> victims = victims(command, settings);
-        int most = rounds(command, given, simulated, once);
+        // Virtual time is over in a moment: who wants to see it says where.
+        Optional<Integer> page = port.filter(number -> !once && (!simulated || number >= 0));
+        int most = rounds(command, given, simulated && page.isEmpty(), once);
         killAt(command, given, most, once);
-        return Optional.of(new Run(simulated ? settings.simulated() : settings, victims, killAt, most, once));
+        return Optional.of(new Run(simulated ? settings.simulated() : settings, victims, killAt, most, once, page));
     }
 
     private OverlaySettings settings(CliCommand command, int peers, long seed) {

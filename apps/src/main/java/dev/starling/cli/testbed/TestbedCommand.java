@@ -17,11 +17,11 @@ import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.ControlAnswer;
 import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.observe.Watch;
+import dev.starling.testbed.scenario.OverlayScenario;
 import dev.starling.testbed.scenario.Recording;
-import dev.starling.testbed.scenario.Scenario;
+import dev.starling.testbed.scenario.ScenarioRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,12 +57,13 @@ import picocli.CommandLine.Parameters;
                     + " replay makes it again: exactly, where it was simulated. testbed compare publishes among real peers, then among"
                     + " simulated ones with the latency that was measured, and says how far their deliveries and delays are apart.",
             "",
-            "With --overlay the same number of peers are of an overlay: gossip or plumtree over HyParView's links, on libp2p"
-                    + " streams; gnutella or napster, on TCP connections with the bytes of their own protocols. Each second or two there"
-                    + " is a round, in which the first peer publishes, or ten search; a line says whom that reached. --kill shows"
-                    + " what is lost with a server, a root or a share of all; kill, join, status and quit can be typed as well."
-                    + " There is no page for overlays. The exit code is 1 when a round before the first killing, or the last one,"
-                    + " did not reach all that could be reached.",
+            "With --overlay the same number of peers are of an overlay: gossip or plumtree over HyParView's links, gossipsub or"
+                    + " kademlia, on libp2p streams; gnutella or napster, on TCP connections with the bytes of their own protocols. Each"
+                    + " second or two there is a round, in which the first peer publishes, or ten search; a line says whom that reached."
+                    + " --kill shows what is lost with a server, a root or a share of all; kill, join, partition, heal, hostile, status"
+                    + " and quit can be typed as well. The page shows lookups and messages on their way; that of a simulated overlay"
+                    + " comes with --port, and virtual time then passes as time does. The exit code is 1 when a round before the first"
+                    + " killing, or the last one, did not reach all that could be reached.",
             "",
             "testbed snapshot [PEER] and testbed trace [ID] ask a testbed that another process has up: its page's address, which has the"
                     + " token in it, is left where only you can read it."
@@ -81,6 +82,7 @@ import picocli.CommandLine.Parameters;
             "  starling testbed replay run.jsonl",
             "  starling testbed compare --transport tcp",
             "  starling testbed --overlay plumtree --peers 50 --kill 30%% --rounds 15",
+            "  starling testbed --overlay kademlia --peers 60 --simulated --port 0",
             "  starling testbed --overlay napster --kill server --simulated",
             "  starling testbed --overlay gnutella --gnutella 0.6 --once --json",
             "  starling testbed snapshot 3",
@@ -240,7 +242,8 @@ public final class TestbedCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        Optional<OverlayOptions.Run> overlay = overlays.check(this, action, peers, seed, simulated, once);
+        Optional<OverlayOptions.Run> overlay = overlays.check(
+                this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port()));
         if (overlay.isPresent()) {
             return new TestbedOverlay(shell(), console, overlay.get()).run();
         }
@@ -260,6 +263,13 @@ public final class TestbedCommand extends CliCommand {
                 throw usage(
                         "there is no \"" + action + "\"; there are: run, replay, scenarios, compare, snapshot, trace");
         };
+    }
+
+    private int port() {
+        if (port < -1 || port > 65_535) {
+            throw usage("--port takes 0 to 65535, not " + port);
+        }
+        return port;
     }
 
     /** An option that an action does not use is a wish that would not be heard. */
@@ -304,22 +314,27 @@ public final class TestbedCommand extends CliCommand {
             throw usage(
                     "--peers takes 2 to " + most + (simulated ? "" : ", with --simulated 10000") + ", not " + peers);
         }
-        if (port < -1 || port > 65_535) {
-            throw usage("--port takes 0 to 65535, not " + port);
-        }
+        port();
         tracing.check(this, record);
         if (!simulated) {
             OpenFiles.require(sockets(transport(), peers, shape()), "a testbed of " + peers + " peers");
         }
-        RunPlan first = new RunPlan(simulated, seed, peers, shape(), transport(), List.of());
+        Recording first = Recording.beginning(
+                simulated,
+                new MainJob.Settings(transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, PATIENCE));
         Stop stop = new Stop();
         shell().worlds().signalsTo(stop);
         Progress progress = new Progress(shell(), console.json());
         try (TestbedPage page = TestbedPage.of(console, !once && !noPage, port)) {
             TestbedConsole typed = new TestbedConsole(shell(), console, progress, stop);
             int exitCode = ExitCode.DONE;
-            for (Optional<RunPlan> next = Optional.of(first); next.isPresent(); next = page.next()) {
+            for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
                 exitCode = run(console, next.get(), stop, progress, page, typed);
+                for (Optional<OverlayScenario> overlay = page.nextOverlay();
+                        overlay.isPresent();
+                        overlay = page.nextOverlay()) {
+                    exitCode = new OverlayTurn(shell(), console, stop, progress).run(overlay.get(), page, typed);
+                }
             }
             return exitCode;
         } finally {
@@ -335,9 +350,10 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private int run(
-            Console console, RunPlan file, Stop stop, Progress progress, TestbedPage page, TestbedConsole typed) {
+            Console console, Recording file, Stop stop, Progress progress, TestbedPage page, TestbedConsole typed) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
-        MainJob.Settings settings = settings(file);
+        page.watch(log);
+        MainJob.Settings settings = file.settings();
         Thread driver = Thread.currentThread();
         try (World world = open(console, file);
                 RecordingFile recording = RecordingFile.open(record);
@@ -354,7 +370,7 @@ public final class TestbedCommand extends CliCommand {
                         },
                         traces,
                         once ? Watch.NONE : log)) {
-            recording.line(Recording.head(file.simulated(), settings, Scenario.Links.DEFAULT));
+            recording.line(Recording.head(file.simulated(), settings, file.links()));
             Duration began = world.elapsed();
             boolean started = job.start();
             if (!started) {
@@ -366,45 +382,47 @@ public final class TestbedCommand extends CliCommand {
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
             page.show(testbed, file, traces);
-            int received = file.controls().isEmpty() ? firstRound(testbed) : 0;
+            int received = file.controls().isEmpty() && page.scenario().isEmpty() ? firstRound(testbed) : 0;
             progress.clear();
-            if (!console.json()) {
-                table(console, job.table());
-            } else if (!once) {
-                console.out()
-                        .lineNow(JsonLine.event("published")
-                                .with("from", 0)
-                                .with("received", received)
-                                .end());
-            }
+            tell(console, job, received);
             MainJob.Summary summary = job.summary();
-            summary(console, summary);
+            boolean played = page.scenario().isPresent();
+            if (!played) {
+                summary(console, summary);
+            }
             if (!once) {
-                testbed.script(file.controls());
+                testbed.script(page.script(file, world.elapsed()));
+                if (!file.traceHash().isEmpty()) {
+                    testbed.expect(file.lasted(), file.traceHash());
+                }
                 typed.run(testbed, page::wantsNext);
             }
             recording.line(Recording.end(world));
             List<String> losses = traces.finish();
             losses.forEach(console::note);
-            return summary.ok() && started && losses.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+            return (played || summary.ok()) && started && losses.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 
-    static MainJob.Settings settings(RunPlan file) {
-        return new MainJob.Settings(
-                file.transport(),
-                file.peers(),
-                file.topology(),
-                file.simulated() ? "0.0.0.0" : "127.0.0.1",
-                file.seed(),
-                PATIENCE);
+    private void tell(Console console, MainJob job, int received) {
+        if (!console.json()) {
+            table(console, job.table());
+        } else if (!once) {
+            console.out()
+                    .lineNow(JsonLine.event("published")
+                            .with("from", 0)
+                            .with("received", received)
+                            .end());
+        }
     }
 
     /** Pings, publishes and takes a snapshot; how many received what was published. */
     private static int firstRound(LiveTestbed testbed) {
         testbed.obey(new Control.PingAround());
         ControlAnswer published = testbed.obey(new Control.Publish(0, "hello from peer 0"));
-        testbed.obey(new Control.Snapshot(0));
+        if (testbed.whyNoSnapshot().isEmpty()) {
+            testbed.obey(new Control.Snapshot(0));
+        }
         return published.fields().get("received") instanceof Integer received ? received : 0;
     }
 
@@ -425,13 +443,13 @@ public final class TestbedCommand extends CliCommand {
         }
     }
 
-    private World open(Console console, RunPlan file) {
+    private World open(Console console, Recording file) {
         return file.simulated()
-                ? MainJob.simulatedWorld(file.seed())
+                ? ScenarioRun.world(file.seed(), file.links())
                 : shell().worlds().open(console::note);
     }
 
-    private static void tell(Console console, boolean started, World world, RunPlan file) {
+    private static void tell(Console console, boolean started, World world, Recording file) {
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("started")

@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for a testbed that is up, a line each, until Ctrl-C. */
@@ -34,6 +36,8 @@ final class TestbedConsole {
     private final Progress progress;
     private final Stop stop;
     private volatile boolean quit;
+    /** An overlay that has taken the testbed's place. */
+    private volatile @Nullable Function<String, CompletableFuture<String>> overlay;
 
     TestbedConsole(Shell shell, Console console, Progress progress, Stop stop) {
         this.shell = shell;
@@ -44,6 +48,7 @@ final class TestbedConsole {
 
     /** Runs until the stop, or until another run is wanted; the end of stdin alone does not end it. */
     void run(LiveTestbed shown, BooleanSupplier another) {
+        overlay = null;
         testbed = shown;
         console.note("up; type help, or end with Ctrl-C");
         if (!reading) {
@@ -54,6 +59,16 @@ final class TestbedConsole {
             stop.check();
             return quit || another.getAsBoolean();
         });
+    }
+
+    /** What is typed from now on is asked of an overlay. */
+    void turnTo(Function<String, CompletableFuture<String>> other) {
+        overlay = other;
+    }
+
+    /** Whether somebody has typed that it is to end. */
+    boolean isOver() {
+        return quit;
     }
 
     private LiveTestbed testbed() {
@@ -80,6 +95,13 @@ final class TestbedConsole {
     }
 
     private void obey(String line) {
+        Function<String, CompletableFuture<String>> other = overlay;
+        if (other != null && !line.equals("quit") && !line.equals("exit")) {
+            console.note(other.apply(line)
+                    .exceptionally(why -> String.valueOf(why.getMessage()))
+                    .join());
+            return;
+        }
         switch (line) {
             case "quit", "exit" -> quit = true;
             case "help" -> console.note("what can be asked:\n" + HELP);

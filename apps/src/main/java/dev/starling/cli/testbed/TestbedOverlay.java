@@ -10,6 +10,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
+import dev.starling.testbed.overlay.OverlayControl;
 import dev.starling.testbed.overlay.OverlayJob;
 import dev.starling.testbed.overlay.OverlayRound;
 import dev.starling.testbed.overlay.OverlaySettings;
@@ -17,25 +18,31 @@ import dev.starling.testbed.overlay.OverlaySummary;
 import dev.starling.testbed.overlay.Victims;
 import dev.starling.text.Texts;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** {@code starling testbed --overlay}: a round after the other, a line each, while some are killed and others join. */
 final class TestbedOverlay {
     private static final int TYPED_MAX = 100;
-    private static final String HELP = """
+    private static final String HELP = "\n" + String.join("\n", OverlayControl.FORMS) + """
 
-            kill WHOM        server, root, a share such as 30%, or a peer's number
-            join             one more peer
             status           the summary so far
             help             this
             quit, Ctrl-C     the end""";
 
+    /** What was typed, or pressed on the page. */
+    private record Asked(String line, CompletableFuture<String> answer) {}
+
     private final Shell shell;
     private final Console console;
     private final OverlayOptions.Run run;
-    /** Typed, and done between two rounds. */
-    private final ConcurrentLinkedQueue<String> typed = new ConcurrentLinkedQueue<>();
+    /** Done between two rounds. */
+    private final ConcurrentLinkedQueue<Asked> asked = new ConcurrentLinkedQueue<>();
+
+    /** When virtual time began, as far as it keeps pace. */
+    private long beganNs = System.nanoTime();
 
     private boolean quit;
 
@@ -49,16 +56,20 @@ final class TestbedOverlay {
         Stop stop = new Stop();
         shell.worlds().signalsTo(stop);
         Progress progress = new Progress(shell, console.json());
-        boolean simulated = run.settings().listenHost().equals("0.0.0.0");
-        try (World world = simulated
+        try (World world = run.simulated()
                         ? MainJob.simulatedWorld(run.settings().seed())
                         : shell.worlds().open(console::note);
-                OverlayJob job = new OverlayJob(world, run.settings(), progress, stop::check)) {
+                OverlayJob job = new OverlayJob(world, run.settings(), progress, () -> {
+                    stop.check();
+                    keepPace(world);
+                });
+                OverlayWindow window = OverlayWindow.open(console, run, this::ask)) {
+            window.show(job);
             boolean started = job.start();
             progress.clear();
             begin(world, started);
             try {
-                rounds(job, !simulated);
+                rounds(job);
             } catch (Stop.Stopped stopped) {
                 // Ctrl-C is the usual end of a run that has no other.
                 summary(job.summary());
@@ -69,6 +80,19 @@ final class TestbedOverlay {
             return summary.ok() && started ? ExitCode.DONE : ExitCode.FAILED;
         } finally {
             progress.clear();
+        }
+    }
+
+    /** Whoever looks at a simulated overlay sees it as slow as a real one. */
+    private void keepPace(World world) {
+        if (run.simulated() && run.page().isPresent()) {
+            long nowNs = System.nanoTime();
+            long aheadNs = world.elapsed().toNanos() - (nowNs - beganNs);
+            if (aheadNs > 0) {
+                LockSupport.parkNanos(aheadNs);
+            } else {
+                beganNs -= aheadNs;
+            }
         }
     }
 
@@ -90,8 +114,8 @@ final class TestbedOverlay {
                         + console.paint().strong(OverlayLines.head(settings.kind())));
     }
 
-    private void rounds(OverlayJob job, boolean reading) {
-        if (reading && !run.once()) {
+    private void rounds(OverlayJob job) {
+        if ((!run.simulated() || run.page().isPresent()) && !run.once()) {
             console.note("up; type help, or end with Ctrl-C");
             Thread.ofVirtual().name("testbed stdin").start(this::read);
         }
@@ -103,8 +127,8 @@ final class TestbedOverlay {
             console.result(
                     () -> OverlayLines.json(round),
                     () -> OverlayLines.text(run.settings().kind(), round));
-            for (String line = typed.poll(); line != null; line = typed.poll()) {
-                obey(job, line);
+            for (Asked next = asked.poll(); next != null; next = asked.poll()) {
+                obey(job, next);
             }
         }
     }
@@ -116,10 +140,11 @@ final class TestbedOverlay {
                 String text = Texts.stripped(line.text());
                 if (line.problem() != Lines.Problem.NONE) {
                     console.note(line.problem().text);
-                } else if (typed.size() >= TYPED_MAX) {
-                    console.note(TYPED_MAX + " commands are waiting already: \"" + text + "\" is dropped");
                 } else if (!text.isEmpty()) {
-                    typed.add(text);
+                    ask(text).exceptionally(why -> {
+                        console.note(String.valueOf(why.getMessage()));
+                        return "";
+                    });
                 }
             }
         } catch (IOException e) {
@@ -127,29 +152,62 @@ final class TestbedOverlay {
         }
     }
 
-    private void obey(OverlayJob job, String line) {
-        String[] words = line.split("\\s+", 2);
+    /** From any thread. */
+    private CompletableFuture<String> ask(String line) {
+        Asked wish = new Asked(line, new CompletableFuture<>());
+        if (asked.size() >= TYPED_MAX) {
+            wish.answer.completeExceptionally(new IllegalArgumentException(
+                    TYPED_MAX + " commands are waiting already: \"" + line + "\" is dropped"));
+        } else {
+            asked.add(wish);
+        }
+        return wish.answer;
+    }
+
+    private void obey(OverlayJob job, Asked wish) {
         try {
-            switch (words[0]) {
+            switch (wish.line) {
                 case "quit", "exit" -> quit = true;
                 case "help" -> console.note("what can be asked:" + HELP);
                 case "status" -> summary(job.summary());
-                case "join" -> joined(job.add());
-                case "kill" -> kill(job, Victims.parse(words.length < 2 ? "" : words[1]));
-                default -> console.note("there is no \"" + line + "\"; there are: kill WHOM, join, status, help, quit");
+                default -> wish.answer.complete(obey(job, OverlayControl.parse(wish.line)));
             }
+            wish.answer.complete("done");
         } catch (IllegalArgumentException e) {
-            console.note(String.valueOf(e.getMessage()));
+            wish.answer.completeExceptionally(e);
         }
     }
 
-    private void kill(OverlayJob job, Victims victims) {
-        String what = job.kill(victims);
-        console.result(() -> JsonLine.event("killed").with("what", what), () -> "killed " + what);
+    private String obey(OverlayJob job, OverlayControl control) {
+        return switch (control) {
+            case OverlayControl.Kill(Victims victims) -> kill(job, victims);
+            case OverlayControl.Join(int count) -> {
+                for (int i = 1; i < count; i++) {
+                    joined(job.add());
+                }
+                yield joined(job.add());
+            }
+            case OverlayControl.Partition _,
+                    OverlayControl.Split _,
+                    OverlayControl.Heal _,
+                    OverlayControl.Hostile _,
+                    OverlayControl.Become _ -> {
+                String what = job.obey(control);
+                console.result(() -> JsonLine.event("happened").with("what", what), () -> what);
+                yield what;
+            }
+        };
     }
 
-    private void joined(int number) {
+    private String kill(OverlayJob job, Victims victims) {
+        String what = job.kill(victims);
+        console.result(() -> JsonLine.event("killed").with("what", what), () -> "killed " + what);
+        return "killed " + what;
+    }
+
+    private String joined(int number) {
         console.result(() -> JsonLine.event("joined").with("peer", number), () -> "peer " + number + " joins");
+        return "peer " + number + " joins";
     }
 
     private void summary(OverlaySummary summary) {

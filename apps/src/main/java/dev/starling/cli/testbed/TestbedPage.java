@@ -3,13 +3,21 @@ package dev.starling.cli.testbed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.JobTraces;
+import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.live.Moment;
 import dev.starling.testbed.live.RunPlan;
+import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.scenario.OverlayScenario;
 import dev.starling.testbed.scenario.Recording;
+import dev.starling.testbed.scenario.Scenario;
+import dev.starling.testbed.scenario.ScenarioFile;
+import dev.starling.testbed.scenario.ScenarioLibrary;
+import dev.starling.testbed.scenario.ScenarioWatch;
 import dev.starling.testbed.web.JobSnapshots;
 import dev.starling.testbed.web.JobSpans;
+import dev.starling.testbed.web.OverlayStage;
 import dev.starling.testbed.web.PageServer;
 import dev.starling.testbed.web.RunInfo;
 import dev.starling.testbed.web.Runs;
@@ -18,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +39,13 @@ final class TestbedPage implements AutoCloseable, Runs {
     private final List<Moment> controls = new ArrayList<>();
     private @Nullable PageFile left;
     private @Nullable PageServer server;
-    private @Nullable RunPlan current;
-    private @Nullable RunPlan next;
+    private @Nullable Recording current;
+    private @Nullable Recording next;
+    private @Nullable OverlayScenario nextOverlay;
+    private @Nullable Scenario nextScenario;
+    private @Nullable Scenario scenario;
+    private @Nullable ScenarioWatch watch;
+    private @Nullable LiveTestbed shown;
 
     private TestbedPage(Console console, boolean wanted, int port) {
         this.console = console;
@@ -48,14 +62,36 @@ final class TestbedPage implements AutoCloseable, Runs {
         return new TestbedPage(console, wanted, port);
     }
 
+    /** A run is about to begin: whoever watches over its scenario sees it from the very first on. */
+    synchronized void watch(ObservationLog log) {
+        scenario = nextScenario;
+        nextScenario = null;
+        watch = scenario == null ? null : new ScenarioWatch(scenario, log);
+    }
+
+    /** What is to happen at which times of the world, now that its peers are linked. */
+    synchronized List<Moment> script(Recording file, Duration now) {
+        if (scenario == null) {
+            return file.controls();
+        }
+        return scenario.lesson()
+                ? List.of()
+                : scenario.events().stream()
+                        .map(event -> new Moment(now.plus(event.at()), event.control()))
+                        .toList();
+    }
+
     /** A run begins; what is asked for from now on belongs to it. */
-    synchronized void begins(RunPlan file) {
+    synchronized void begins(Recording file) {
         current = file;
         controls.clear();
     }
 
     /** Shows a testbed that is up, begun as the file says. */
-    void show(LiveTestbed testbed, RunPlan file, JobTraces traces) {
+    void show(LiveTestbed testbed, Recording file, JobTraces traces) {
+        synchronized (this) {
+            shown = testbed;
+        }
         if (!wanted) {
             return;
         }
@@ -65,15 +101,15 @@ final class TestbedPage implements AutoCloseable, Runs {
                 file.peers(),
                 file.topology().toString(),
                 file.transport().toString(),
-                file.command());
-        Shown shown = new Shown(
+                file.plan().command());
+        Shown page = new Shown(
                 testbed, info, new JobSnapshots(testbed), new JobSpans(traces.store(), traces.beginningNs()), this);
         if (server != null) {
-            server.show(shown);
+            server.show(page);
             return;
         }
         try {
-            PageServer opened = port < 0 ? PageServer.open(shown) : PageServer.open("localhost", port, shown);
+            PageServer opened = port < 0 ? PageServer.open(page) : PageServer.open("localhost", port, page);
             server = opened;
             tell(opened);
         } catch (IOException e) {
@@ -94,6 +130,20 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
+    /** Shows an overlay in place of a testbed. */
+    void show(OverlayStage stage) {
+        if (server != null) {
+            server.show(stage);
+        }
+    }
+
+    /** The overlay that is to run in place of a testbed, once. */
+    synchronized Optional<OverlayScenario> nextOverlay() {
+        Optional<OverlayScenario> wantedNext = Optional.ofNullable(nextOverlay);
+        nextOverlay = null;
+        return wantedNext;
+    }
+
     /** A control begins. */
     synchronized void record(Duration time, Control control) {
         if (controls.size() < RunPlan.CONTROLS_MAX) {
@@ -103,12 +153,12 @@ final class TestbedPage implements AutoCloseable, Runs {
 
     /** Whether another run is to begin. */
     synchronized boolean wantsNext() {
-        return next != null;
+        return next != null || nextOverlay != null;
     }
 
     /** The run that is to begin, once. */
-    synchronized Optional<RunPlan> next() {
-        Optional<RunPlan> wantedNext = Optional.ofNullable(next);
+    synchronized Optional<Recording> next() {
+        Optional<Recording> wantedNext = Optional.ofNullable(next);
         next = null;
         return wantedNext;
     }
@@ -119,18 +169,54 @@ final class TestbedPage implements AutoCloseable, Runs {
     }
 
     /** As --record writes it, so that testbed replay takes it as well. */
-    private String recording(RunPlan plan) {
-        return Recording.text(plan.simulated(), TestbedCommand.settings(plan), controls);
+    private String recording(Recording file) {
+        return Recording.text(file.simulated(), file.settings(), file.links(), controls);
     }
 
     @Override
     public synchronized Optional<String> replay(String file) {
         try {
-            next = Recording.parse(file.lines().toList()).plan();
+            next = Recording.parse(Recording.whole(file.lines().toList()));
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public synchronized Optional<String> play(String name) {
+        if (ScenarioLibrary.OVERLAYS.contains(name)) {
+            nextOverlay = OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());
+            return Optional.empty();
+        }
+        Optional<String> text = ScenarioLibrary.NAMES.contains(name) ? ScenarioLibrary.text(name) : Optional.empty();
+        if (text.isEmpty()) {
+            return Optional.of("there is no scenario \"" + name + "\"");
+        }
+        Scenario wantedScenario = ScenarioFile.parse(text.get());
+        nextScenario = wantedScenario;
+        next = Recording.beginning(wantedScenario);
+        return Optional.empty();
+    }
+
+    @Override
+    public synchronized Optional<Scenario> scenario() {
+        return Optional.ofNullable(scenario);
+    }
+
+    @Override
+    public Map<String, Verdict> checks() {
+        ScenarioWatch asked;
+        LiveTestbed testbed;
+        synchronized (this) {
+            asked = watch;
+            testbed = shown;
+        }
+        if (asked == null || testbed == null) {
+            return Map.of();
+        }
+        Duration now = Duration.ofNanos(testbed.overview().timeNs());
+        return testbed.ask(job -> asked.verdicts(now, job)).join();
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.starling.testbed.MainJob;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.ControlAnswer;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.scenario.OverlayScenario;
 import dev.starling.testbed.scenario.Recording;
 import dev.starling.testbed.scenario.Replay;
 import dev.starling.testbed.scenario.Scenario;
@@ -27,7 +28,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** {@code starling testbed run}, {@code replay} and {@code scenarios}. */
@@ -66,11 +67,19 @@ final class TestbedScenarios {
                             scenario.peers(),
                             scenario.about()));
         }
+        OverlayScenarios.list(console);
         return ExitCode.DONE;
     }
 
     int run(String name, @Nullable Long seed) {
-        Scenario written = read(name);
+        String text = written(name);
+        if (OverlayScenario.is(text)) {
+            if (record != null) {
+                throw new CommandFailed("--record does not go with " + name + ", a scenario of an overlay");
+            }
+            return new OverlayScenarios(shell, console, simulated).run(name, text, seed);
+        }
+        Scenario written = read(name, text);
         requireKept(name);
         Scenario scenario = seed == null ? written : written.seed(seed);
         boolean virtual = simulated || scenario.simulated();
@@ -90,11 +99,15 @@ final class TestbedScenarios {
                         virtual ? ScenarioRun.world(scenario) : shell.worlds().open(console::note);
                 RecordingFile recording = RecordingFile.open(record)) {
             recording.line(Recording.head(virtual, scenario.settings(virtual), scenario.links()));
-            ScenarioRun.Result result = ScenarioRun.run(
-                    scenario, world, watched(progress, stop), stop::check, recording, step -> tell(progress, step));
+            AtomicInteger told = new AtomicInteger();
+            ScenarioRun.Result result =
+                    ScenarioRun.run(scenario, world, watched(progress, stop), stop::check, recording, step -> {
+                        Scenario.Event event = scenario.events().get(told.getAndIncrement());
+                        tell(progress, step, event);
+                    });
             recording.line(Recording.end(result.lasted(), result.traceHash()));
             progress.clear();
-            result.verdicts().forEach(this::tell);
+            result.verdicts().forEach((check, verdict) -> tell(console, check, verdict));
             tell(result, world.name());
             return result.held() ? ExitCode.DONE : ExitCode.FAILED;
         } finally {
@@ -115,7 +128,7 @@ final class TestbedScenarios {
     }
 
     /** Steps of what was asked for come from other threads, which the stop does not concern. */
-    private static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
+    static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
         Thread driver = Thread.currentThread();
         return (step, done, of) -> {
             if (Thread.currentThread().equals(driver)) {
@@ -125,10 +138,13 @@ final class TestbedScenarios {
         };
     }
 
-    private Scenario read(String name) {
-        Optional<String> known = ScenarioLibrary.text(name);
+    private static String written(String name) {
+        return ScenarioLibrary.text(name).orElseGet(() -> scenario(name));
+    }
+
+    private static Scenario read(String name, String text) {
         try {
-            return ScenarioFile.parse(known.isPresent() ? known.get() : scenario(name));
+            return ScenarioFile.parse(text);
         } catch (IllegalArgumentException e) {
             throw new CommandFailed("the scenario " + name + ": " + e.getMessage());
         }
@@ -159,15 +175,18 @@ final class TestbedScenarios {
         }
     }
 
-    private void tell(Progress progress, ScenarioRun.Step step) {
+    private void tell(Progress progress, ScenarioRun.Step step, Scenario.Event event) {
         progress.clear();
+        word(console, event.say());
         console.result(
                 () -> JsonLine.event("step")
                         .with("atMs", step.at().toMillis())
                         .with("do", step.command())
                         .with("answer", step.answer().text())
                         .with("met", step.met())
-                        .with("unmet", step.unmet()),
+                        .with("unmet", step.unmet())
+                        .with("say", event.say())
+                        .with("see", event.see()),
                 () -> String.format(
                         Locale.ROOT,
                         "%8.3f s  %-36s %s%s",
@@ -175,9 +194,17 @@ final class TestbedScenarios {
                         step.command(),
                         step.answer().text(),
                         step.met() ? "" : console.paint().bad("  " + step.unmet())));
+        word(console, event.see());
     }
 
-    private void tell(String name, Verdict verdict) {
+    /** What a lesson says, for people. */
+    static void word(Console console, String text) {
+        if (!console.json() && !text.isEmpty()) {
+            console.out().line("\n" + text);
+        }
+    }
+
+    static void tell(Console console, String name, Verdict verdict) {
         console.result(
                 () -> JsonLine.event("check")
                         .with("name", name)

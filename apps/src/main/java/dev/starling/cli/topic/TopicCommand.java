@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -10,8 +11,9 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.peer.HostSettings;
-import dev.starling.cli.peer.StreamAddress;
 import dev.starling.core.Bytes;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerException;
@@ -65,8 +67,8 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddress.class,
             order = 10,
             description =
-                    "A peer to begin with: one in the topic, or 'starling seed --relay', where others are found; may"
-                            + " be repeated.")
+                    "A peer to begin with: one in the topic, or 'starling seed --relay' or 'starling host', where others are"
+                            + " found; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -102,6 +104,9 @@ public final class TopicCommand extends CliCommand {
         try (HostSession session = HostSession.open(shell(), console, settings, this::apply)) {
             Gossip gossip = Gossip.on(session.peer());
             gossip.nearby(privateAddresses);
+            if (!bootstrap.isEmpty()) {
+                gossip.discovery(network(session).discovery());
+            }
             Topic topic = gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
             bootstrap.forEach(address -> tellIfUnreachable(session, address, console));
             Pending<Boolean> begun = session.world().pending();
@@ -126,6 +131,13 @@ public final class TopicCommand extends CliCommand {
                 }
             }
         }
+    }
+
+    /** Where those to begin with serve a Kademlia network, it knows who else is in the topic. */
+    private Dht network(HostSession session) {
+        boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isHere);
+        // Whoever may be gone in a moment is no member to be asked.
+        return Dht.on(session.peer(), (nearby ? DhtOptions.nearby() : DhtOptions.open()).mode(DhtOptions.Mode.CLIENT));
     }
 
     private String name() {

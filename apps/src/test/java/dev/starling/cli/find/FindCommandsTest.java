@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code find}, {@code provide} and {@code name} in a network of three hosts on loopback. */
 @Timeout(60)
@@ -32,7 +34,7 @@ class FindCommandsTest {
             }
             Running host = new Cli().start(arguments.toArray(String[]::new));
             HOSTS.add(host);
-            TOLD.add(Json.object(host.until("\n")));
+            TOLD.add(Json.object(host.firstLine()));
         }
     }
 
@@ -63,8 +65,9 @@ class FindCommandsTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.lines()).hasSize(1);
         assertThat(Json.object(result.out()))
-                .containsOnlyKeys("event", "peerId", "addresses")
+                .containsOnlyKeys("event", "peerId", "addresses", "reached")
                 .containsEntry("event", "found")
+                .containsEntry("reached", true)
                 .containsEntry("peerId", id(2))
                 .containsEntry("addresses", List.of(address(2)));
         assertThat(run("find", "/p2p/" + id(1)).out()).contains(id(1), address(1));
@@ -73,7 +76,7 @@ class FindCommandsTest {
     @Test
     void who_provides_something_stays_until_ctrl_c_and_is_found() throws Exception {
         Running provider = new Cli().start("provide", CONTENT, "--json", "--private", "--bootstrap", address(1));
-        assertThat(Json.object(provider.until("\n")))
+        assertThat(Json.object(provider.firstLine()))
                 .containsOnlyKeys("event", "holders")
                 .containsEntry("event", "provided")
                 .containsEntry("holders", 3L);
@@ -86,10 +89,65 @@ class FindCommandsTest {
     }
 
     @Test
-    void once_leaves_as_soon_as_others_know() {
-        Result result = run("provide", "ipfs://" + CONTENT + "/", "--once");
+    void once_leaves_as_soon_as_others_know_and_sends_them_to_the_host_of_the_same_key(@TempDir Path folder)
+            throws Exception {
+        String other = "bafkreid7qoywk77r7rj3slobqfekdvs57qwuwh5d2z3sqsw52iabe3mqne";
+        String key = folder.resolve("key").toString();
+        assertThat(Cli.run("key", "generate", "--out", key).exitCode()).isZero();
+        Cli here = new Cli().variable("XDG_RUNTIME_DIR", folder.toString());
+        String[] provide = {
+            "provide", "ipfs://" + other + "/", "--once", "--key", key, "--bootstrap", address(0), "--private"
+        };
+        Result nobody = here.call(provide);
+        assertThat(nobody.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(nobody.err()).contains("nobody would be there", "--announce");
+        assertThat(run("find", other).exitCode()).isEqualTo(ExitCode.FAILED);
+
+        Running host = new Cli()
+                .variable("XDG_RUNTIME_DIR", folder.toString())
+                .start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--key", key, "--json");
+        Map<String, Object> listening = Json.object(host.firstLine());
+        Result result = new Cli().variable("XDG_RUNTIME_DIR", folder.toString()).call(provide);
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("3 members keep in mind", CONTENT).doesNotContain("Ctrl-C");
+        assertThat(result.out()).contains("keep in mind", other).doesNotContain("Ctrl-C");
+        assertThat(Json.object(run("find", other, "--json").lines().getFirst()))
+                .containsEntry("peerId", listening.get("peerId"))
+                .containsEntry("addresses", listening.get("addrs"));
+        host.stop();
+    }
+
+    @Test
+    void once_others_are_told_of_no_port_that_closes_where_another_is_announced() {
+        String other = "bafkreifzjut3te7nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
+        Result result = run("provide", other, "--once", "--announce", "/ip4/127.0.0.1/tcp/4999");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        Map<String, Object> provider =
+                Json.object(run("find", other, "--json").lines().getFirst());
+        assertThat((List<?>) provider.get("addresses"))
+                .singleElement()
+                .asString()
+                .startsWith("/ip4/127.0.0.1/tcp/4999/p2p/");
+    }
+
+    @Test
+    void a_peer_that_was_killed_is_heard_of_and_not_reached() throws Exception {
+        Running gone = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json", "--bootstrap", address(0));
+        String id = (String) Json.object(gone.firstLine()).get("peerId");
+        Result before = run("find", id, "--json");
+        assertThat(Json.object(before.out())).containsEntry("reached", true);
+        gone.stop();
+        Result after = run("find", id, "--json");
+        assertThat(after.exitCode() != ExitCode.DONE
+                        || Json.object(after.out()).get("reached").equals(false))
+                .as(after.out())
+                .isTrue();
+    }
+
+    @Test
+    void a_host_is_pinged_by_its_id_where_the_network_knows_it() {
+        Result result = Cli.run("ping", id(2), "--bootstrap", address(1), "-n", "1");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("1 of 1 answered");
     }
 
     @Test
@@ -121,7 +179,8 @@ class FindCommandsTest {
         Result result = Cli.run(
                 "find", NOBODY, "--private", "--timeout", "2s", "--bootstrap", "/ip4/127.0.0.1/tcp/9/p2p/" + id(0));
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(result.err()).contains("127.0.0.1", "refused");
+        // On a busy machine the host itself has just tried, and waits before it does so again.
+        assertThat(result.err()).contains("127.0.0.1").containsAnyOf("refused", "tried in vain");
     }
 
     @Test

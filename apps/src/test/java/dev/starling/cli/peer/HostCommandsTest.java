@@ -44,7 +44,7 @@ class HostCommandsTest {
                         "--perf",
                         "--echo",
                         "--json");
-        Map<String, Object> listening = Json.object(host.until("\n"));
+        Map<String, Object> listening = Json.object(host.firstLine());
         assertThat(listening).containsOnlyKeys("event", "peerId", "addrs").containsEntry("event", "listening");
         peerId = (String) listening.get("peerId");
         List<?> addresses = (List<?>) listening.get("addrs");
@@ -184,7 +184,7 @@ class HostCommandsTest {
                 .hasToString("[/echo/1.0.0, /ipfs/id/1.0.0, /ipfs/id/push/1.0.0, /ipfs/kad/1.0.0, /ipfs/lan/kad/1.0.0,"
                         + " /ipfs/ping/1.0.0, /libp2p/autonat/1.0.0,"
                         + " /libp2p/autonat/2/dial-back, /libp2p/autonat/2/dial-request, /libp2p/circuit/relay/0.2.0/stop,"
-                        + " /libp2p/dcutr, /perf/1.0.0]");
+                        + " /libp2p/dcutr, /perf/1.0.0, /starling/path/1.0.0, /starling/pulse/1.0.0]");
         assertThat((List<?>) line.get("addrs")).hasSize(2);
         assertThat((String) line.get("observedAddr")).startsWith("/ip4/127.0.0.1/tcp/");
         assertThat(Cli.run("identify", at(transport)).lines())
@@ -268,7 +268,7 @@ class HostCommandsTest {
     void others_are_told_where_a_host_is_reached_besides() throws InterruptedException {
         String outside = "/ip4/203.0.113.7/tcp/4001";
         Running behindNat = new Cli().start("host", "--announce", outside, "--json");
-        List<?> addresses = (List<?>) Json.object(behindNat.until("\n")).get("addrs");
+        List<?> addresses = (List<?>) Json.object(behindNat.firstLine()).get("addrs");
         assertThat(addresses).as("where it listens").hasSize(1);
         Result told = Cli.run("identify", (String) addresses.getFirst());
         assertThat(told.out()).contains(outside);

@@ -24,18 +24,20 @@ class MeetingByIdTest {
     @BeforeAll
     static void a_host_is_reached_by_way_of_a_seed_that_relays() throws Exception {
         seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--relay-rate", "8MiB", "--json");
-        Map<String, Object> seeded = Json.object(seed.until("\n"));
+        Map<String, Object> seeded = Json.object(seed.firstLine());
         relay = (String) ((List<?>) seeded.get("relay")).getFirst();
         assertThat(relay).matches("/ip4/127\\.0\\.0\\.1/tcp/[0-9]+/p2p/.*");
         host = new Cli().start("host", "--bootstrap", relay, "--echo", "--json");
-        peerId = (String) Json.object(host.until("\n")).get("peerId");
+        peerId = (String) Json.object(host.firstLine()).get("peerId");
         host.until("p2p-circuit");
     }
 
     @AfterAll
     static void both_end_by_ctrl_c() throws Exception {
-        assertThat(host.stop().exitCode()).isEqualTo(130);
-        assertThat(seed.stop().exitCode()).isEqualTo(130);
+        Result hosted = host.stop();
+        assertThat(hosted.exitCode()).as(hosted.err()).isEqualTo(130);
+        Result seeded = seed.stop();
+        assertThat(seeded.exitCode()).as(seeded.err()).isEqualTo(130);
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class NetcheckCommandTest {
     /** A seed's reflectors. */
     private static List<?> reflectors(Running seed) throws Exception {
-        return (List<?>) Json.object(seed.until("\n")).get("stun");
+        return (List<?>) Json.object(seed.firstLine()).get("stun");
     }
 
     private static Running seed() {
@@ -109,7 +109,7 @@ class NetcheckCommandTest {
     @Test
     void a_seed_without_the_option_says_nothing_of_stun() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
-        assertThat(Json.object(seed.until("\n"))).containsOnlyKeys("event", "address", "port", "peerId", "addrs");
+        assertThat(Json.object(seed.firstLine())).containsOnlyKeys("event", "address", "port", "peerId", "addrs");
         seed.stop();
     }
 

@@ -31,7 +31,7 @@ class StatusCommandTest {
     @Test
     void a_running_host_tells_where_it_is_reached_and_with_whom_it_is_connected() throws Exception {
         Running host = cli().start("host", "--json");
-        Map<String, Object> listening = Json.object(host.until("\n"));
+        Map<String, Object> listening = Json.object(host.firstLine());
         Map<String, Object> status = Json.object(cli().call("status", "--json").out());
         assertThat(status)
                 .containsEntry("event", "status")
@@ -42,7 +42,7 @@ class StatusCommandTest {
                 .containsEntry("connections", List.of());
         Result text = cli().call("status");
         assertThat(text.exitCode()).isZero();
-        assertThat(text.out()).contains("host " + listening.get("peerId"), "by the local network only");
+        assertThat(text.out()).contains("host " + listening.get("peerId"), "by this machine only");
         host.stop();
         Result after = cli().call("status");
         assertThat(after.exitCode()).isEqualTo(ExitCode.FAILED);

@@ -45,7 +45,7 @@ class TurnCommandsTest {
     void a_seed_s_made_up_user_gets_an_address_and_the_same_one_after_a_restart() throws Exception {
         String state = folder.resolve("seed").toString();
         Running seed = seed("--turn", "--state", state);
-        Map<String, Object> said = Json.object(seed.until("\n"));
+        Map<String, Object> said = Json.object(seed.firstLine());
         Map<?, ?> turn = (Map<?, ?>) said.get("turn");
         String reflector = (String) ((List<?>) said.get("stun")).getFirst();
         assertThat(turn.get("urls")).isEqualTo(List.of("turn:" + reflector));
@@ -57,7 +57,7 @@ class TurnCommandsTest {
         assertThat(wrong.get("error")).isEqualTo("Unauthorized");
         seed.stop();
         Running again = seed("--turn", "--state", state);
-        Map<?, ?> after = (Map<?, ?>) Json.object(again.until("\n")).get("turn");
+        Map<?, ?> after = (Map<?, ?>) Json.object(again.firstLine()).get("turn");
         assertThat(after.get("credential")).isEqualTo(password);
         again.stop();
     }
@@ -67,7 +67,7 @@ class TurnCommandsTest {
         Path secret = folder.resolve("secret");
         Files.writeString(secret, "shared\r\n");
         Running seed = seed("--turn", "--turn-secret-file", secret.toString());
-        Map<String, Object> said = Json.object(seed.until("\n"));
+        Map<String, Object> said = Json.object(seed.firstLine());
         assertThat(((Map<?, ?>) said.get("turn")).get("credential")).isNull();
         String reflector = (String) ((List<?>) said.get("stun")).getFirst();
         String user = "4000000000:page";

@@ -137,7 +137,7 @@ class SimulateCommandTest {
             gossip --ttl=3 | --ttl is no option of gossip; flood, gnutella and walks take it
             hosts --security tls --cost | --cost is no option of hosts; gossip, rumor,
             gossip --version 0.6 | --gnutella is no option of gossip; gnutella takes it
-            tree --loss 0.1 | srp, gossip, rumor, flood, anti-entropy, bimodal, membership and snapshots take it
+            tree --loss 0.1 | srp, gossip, rumor, flood, anti-entropy, bimodal, membership, snapshots and documents take it
             gossip --mod push | did you mean --mode?
             gosip | there is no simulation "gosip"; did you mean gossip?
             dht | there is no simulation "dht"; there are srp, gossip,

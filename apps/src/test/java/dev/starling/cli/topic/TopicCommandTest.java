@@ -95,7 +95,7 @@ class TopicCommandTest {
     @Test
     void two_who_know_a_seed_find_each_other_there() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
-        String point = (String) ((List<?>) Json.object(seed.until("\n")).get("relay")).getFirst();
+        String point = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
         Running reader = new Cli().start("topic", "chess", "--bootstrap", point, "--json");
         reader.until("\"joined\"");
 
@@ -110,7 +110,7 @@ class TopicCommandTest {
     @Test
     void a_host_carries_a_topic_for_those_who_know_it_alone() throws Exception {
         Running host = new Cli().start("host", "--topic", "weather", "--topic", "tides", "--json");
-        String known = (String) ((List<?>) Json.object(host.until("\n")).get("addrs")).getFirst();
+        String known = (String) ((List<?>) Json.object(host.firstLine()).get("addrs")).getFirst();
         Running reader = new Cli().start("topic", "tides", "--bootstrap", known, "--json");
         reader.until("\"peers\":1");
 
@@ -143,5 +143,20 @@ class TopicCommandTest {
         assertThat(result.err()).contains("which topic? Say its NAME");
         assertThat(Cli.run("topic", "").exitCode()).isEqualTo(2);
         assertThat(Cli.run("topic", "x", "--bootstrap", "nowhere").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void two_who_know_nobody_but_a_host_find_each_other_in_its_kademlia_network() throws Exception {
+        Running host = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+        String known = host.until("\"listening\"").replaceAll("(?s).*\"(/ip4/127[^\"]+)\".*", "$1");
+        Running first = new Cli().start("topic", "chess", "--bootstrap", known, "--json");
+        first.until("\"joined\"");
+
+        Result second = new Cli().reads("e4\n").call("topic", "chess", "--bootstrap", known);
+
+        assertThat(second.exitCode()).as(second.err()).isZero();
+        first.until("\"text\":\"e4\"");
+        first.stop();
+        host.stop();
     }
 }

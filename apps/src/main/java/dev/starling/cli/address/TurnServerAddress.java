@@ -1,4 +1,4 @@
-package dev.starling.cli.peer;
+package dev.starling.cli.address;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -7,10 +7,10 @@ import picocli.CommandLine.TypeConversionException;
  * A TURN server, and who we are to it, as people write it: {@code NAME:PASSWORD@HOST:PORT}, with or without {@code turn:} before it. A
  * password may have colons and at signs; a name that ends at some time has one colon after its digits.
  */
-record TurnServerAddress(String user, String password, UdpAddress at) {
+public record TurnServerAddress(String user, String password, UdpAddress at) {
     /** Reads what was typed. */
-    static final class Converter implements ITypeConverter<TurnServerAddress> {
-        Converter() {}
+    public static final class Converter implements ITypeConverter<TurnServerAddress> {
+        public Converter() {}
 
         @Override
         public TurnServerAddress convert(String text) {

@@ -1,14 +1,16 @@
-package dev.starling.cli.topic;
+package dev.starling.cli.peer;
 
-import dev.starling.cli.peer.StreamAddress;
+import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.frame.Console;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** Where a peer finds the others who want the same, and where they find it. */
-final class Company {
+public final class Company {
     private static final String HERE = "/ip4/127.0.0.1/tcp/0";
     private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
 
@@ -41,18 +43,28 @@ final class Company {
             description = "Also connect to addresses that are not public when somebody on the internet tells of them.")
     private boolean privateAddresses;
 
-    Company() {}
+    public Company() {}
 
     /** Whether somebody is named to begin with. */
-    boolean isExpected() {
+    public boolean isExpected() {
         return !bootstrap.isEmpty();
     }
 
-    boolean privateAddresses() {
+    /** Says so when nobody who is named has been reached by now. */
+    public void tellIfAlone(HostSession session, Console console) {
+        if (isExpected() && session.peer().connections().isEmpty()) {
+            console.note("nobody is reached yet at "
+                    + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
+                    + "; check the address, or wait: it is tried again");
+        }
+    }
+
+    public boolean privateAddresses() {
         return privateAddresses;
     }
 
-    void apply(PeerOptions options) {
+    /** Listens, and looks for the others. */
+    public void apply(PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(Company::isHere);
         if (listen.isEmpty()) {
             options.listen(here ? HERE : EVERYWHERE);

@@ -1,8 +1,5 @@
-package dev.starling.cli.peer;
+package dev.starling.cli.frame;
 
-import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Problems;
 import dev.starling.text.Texts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.starling.cli.peer;
+package dev.starling.cli.address;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;

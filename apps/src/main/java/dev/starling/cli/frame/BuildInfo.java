@@ -1,6 +1,5 @@
-package dev.starling.cli;
+package dev.starling.cli.frame;
 
-import dev.starling.cli.frame.JsonLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,15 +12,16 @@ import java.util.Properties;
  * @param version of Starling
  * @param commit empty where the build did not know it; ends in {@code -dirty} when files differed from it
  */
-record BuildInfo(String version, String commit) {
+public record BuildInfo(String version, String commit) {
     /** The highest version of the Stream Relay Protocol that is spoken. */
     private static final String SRP = "6";
     /** Transports, security and muxers of a host. */
     private static final List<String> LIBP2P = List.of("tcp", "ws", "quic-v1", "noise", "tls", "yamux");
 
-    static BuildInfo load() {
+    /** Reads what the build has written down. */
+    public static BuildInfo load() {
         Properties properties = new Properties();
-        try (InputStream in = BuildInfo.class.getResourceAsStream("build.properties")) {
+        try (InputStream in = BuildInfo.class.getResourceAsStream("/dev/starling/cli/build.properties")) {
             if (in != null) {
                 properties.load(in);
             }
@@ -33,10 +33,15 @@ record BuildInfo(String version, String commit) {
                 properties.getProperty("commit", "").strip());
     }
 
+    /** Version and commit in one. */
+    public String name() {
+        return version + (commit.isEmpty() ? "" : " (" + commit + ")");
+    }
+
     /** For people. */
-    String[] lines() {
+    public String[] lines() {
         return new String[] {
-            "starling " + version + (commit.isEmpty() ? "" : " (" + commit + ")"),
+            "starling " + name(),
             "JDK " + Runtime.version() + " (" + System.getProperty("java.vendor") + ")",
             "protocols: srp " + SRP,
             "libp2p: " + String.join(" ", LIBP2P)
@@ -44,7 +49,7 @@ record BuildInfo(String version, String commit) {
     }
 
     /** For programs. */
-    JsonLine json() {
+    public JsonLine json() {
         JsonLine line = JsonLine.event("version").with("version", version);
         return (commit.isEmpty() ? line.withNull("commit") : line.with("commit", commit))
                 .with("jdk", Runtime.version().toString())

@@ -1,4 +1,4 @@
-package dev.starling.cli.peer;
+package dev.starling.cli.address;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
@@ -7,10 +7,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Whom to talk to: a multiaddr of a byte stream, or a peer id alone, which becomes {@code /p2p/ID}. */
-final class PeerAddress implements ITypeConverter<Multiaddr> {
+public final class PeerAddress implements ITypeConverter<Multiaddr> {
     private static final String ID = "/p2p/";
 
-    PeerAddress() {}
+    public PeerAddress() {}
 
     @Override
     public Multiaddr convert(String text) {
@@ -28,7 +28,7 @@ final class PeerAddress implements ITypeConverter<Multiaddr> {
     }
 
     /** Whether it only says who the peer is. */
-    static boolean isId(Multiaddr address) {
+    public static boolean isId(Multiaddr address) {
         return address.withoutPeerId().isEmpty();
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.cli.peer;
+package dev.starling.cli.address;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Worlds;
@@ -22,7 +22,7 @@ import picocli.CommandLine.TypeConversionException;
  * @param host the name, empty where the endpoint is known
  * @param port the port beside the name
  */
-record UdpAddress(String text, @Nullable Endpoint known, String host, int port) {
+public record UdpAddress(String text, @Nullable Endpoint known, String host, int port) {
     private static final Pattern MULTIADDR_NAME =
             Pattern.compile("(?i)/dns[46]?/([^/]+)/udp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
@@ -34,8 +34,8 @@ record UdpAddress(String text, @Nullable Endpoint known, String host, int port) 
             "(?=.*[A-Za-z])[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?(\\.[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?)*\\.?");
 
     /** For picocli. */
-    static final class Converter implements ITypeConverter<UdpAddress> {
-        Converter() {}
+    public static final class Converter implements ITypeConverter<UdpAddress> {
+        public Converter() {}
 
         @Override
         public UdpAddress convert(String text) {
@@ -52,7 +52,7 @@ record UdpAddress(String text, @Nullable Endpoint known, String host, int port) 
      *
      * @throws PeerException with BAD_ADDRESS
      */
-    static UdpAddress parse(String given) {
+    public static UdpAddress parse(String given) {
         String text = Texts.stripped(given);
         Matcher name = MULTIADDR_NAME.matcher(text);
         if (!name.matches()) {
@@ -78,7 +78,7 @@ record UdpAddress(String text, @Nullable Endpoint known, String host, int port) 
     }
 
     /** Whether {@link #parse} takes it. */
-    static boolean isAddress(String text) {
+    public static boolean isAddress(String text) {
         try {
             parse(text);
             return true;
@@ -92,7 +92,7 @@ record UdpAddress(String text, @Nullable Endpoint known, String host, int port) 
      *
      * @throws CommandFailed when the name has no address
      */
-    Endpoint endpoint(Worlds worlds) {
+    public Endpoint endpoint(Worlds worlds) {
         if (known != null) {
             return known;
         }

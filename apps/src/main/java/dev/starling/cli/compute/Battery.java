@@ -1,0 +1,58 @@
+package dev.starling.cli.compute;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/** Whether this computer runs on its battery, as Linux and macOS tell; others are taken to be on mains. */
+record Battery(Path supplies) {
+    private static final Path LINUX = Path.of("/sys/class/power_supply");
+    private static final Path MAC = Path.of("/usr/bin/pmset");
+
+    static Battery ofThisComputer() {
+        return new Battery(LINUX);
+    }
+
+    boolean isUsed() {
+        try {
+            return Files.isDirectory(supplies) ? linux() : Files.isExecutable(MAC) && mac();
+        } catch (IOException untold) {
+            return false;
+        }
+    }
+
+    /** A battery that gets empty; a mouse has one, too, which is of scope Device. */
+    private boolean linux() throws IOException {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(supplies)) {
+            for (Path one : all) {
+                if (says(one, "type", "Battery")
+                        && says(one, "status", "Discharging")
+                        && !says(one, "scope", "Device")) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean says(Path supply, String name, String word) throws IOException {
+        Path file = supply.resolve(name);
+        return Files.isReadable(file) && Files.readString(file).strip().equals(word);
+    }
+
+    private static boolean mac() throws IOException {
+        Process asked = new ProcessBuilder(MAC.toString(), "-g", "batt")
+                .redirectErrorStream(true)
+                .start();
+        try {
+            String said = new String(asked.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+            asked.waitFor(5, TimeUnit.SECONDS);
+            return said.contains("'Battery Power'");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

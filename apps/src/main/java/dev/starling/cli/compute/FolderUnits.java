@@ -1,0 +1,108 @@
+package dev.starling.cli.compute;
+
+import dev.starling.cli.frame.CommandFailed;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Each file of a folder is a unit; its result has the same name in another one.
+ *
+ * @param edition names, lengths and times of the inputs
+ * @param others what is in the folder and no input: hidden files, as systems make them, and what is no file
+ */
+record FolderUnits(Path inputs, Path results, List<String> names, List<String> others, String edition)
+        implements Units {
+    private static final long INPUT_MAX = 1L << 30;
+    /** Hidden, and so never the name of a result. */
+    private static final String PART = ".starling-part-";
+
+    private static final AtomicLong PARTS = new AtomicLong();
+
+    static FolderUnits of(Path inputs, Path results) throws IOException {
+        List<String> names = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        Files.createDirectories(results);
+        if (Files.isSameFile(inputs, results)) {
+            throw new CommandFailed("results would be written over the inputs: name another folder with --out");
+        }
+        Files.walkFileTree(inputs, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
+                if (Files.isSameFile(folder, results)) {
+                    return FileVisitResult.SKIP_SUBTREE;
+                }
+                if (!folder.equals(inputs) && Files.isHidden(folder)) {
+                    others.add(inputs.relativize(folder).toString());
+                    return FileVisitResult.SKIP_SUBTREE;
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                // A link to a file is one.
+                boolean isInput = Files.isRegularFile(file) && !Files.isHidden(file);
+                (isInput ? names : others).add(inputs.relativize(file).toString());
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        names.sort(null);
+        others.sort(null);
+        StringBuilder edition = new StringBuilder();
+        for (String name : names) {
+            BasicFileAttributes of = Files.readAttributes(inputs.resolve(name), BasicFileAttributes.class);
+            edition.append(of.size())
+                    .append(' ')
+                    .append(of.lastModifiedTime())
+                    .append(' ')
+                    .append(name)
+                    .append('\n');
+        }
+        return new FolderUnits(inputs, results, List.copyOf(names), List.copyOf(others), edition.toString());
+    }
+
+    @Override
+    public byte[] input(String name) throws IOException {
+        Path file = inputs.resolve(name);
+        if (Files.size(file) > INPUT_MAX) {
+            throw new IOException("an input has up to 1 GiB, not " + Files.size(file) + " bytes");
+        }
+        return Files.readAllBytes(file);
+    }
+
+    @Override
+    public void keep(String name, byte[] result) throws IOException {
+        Path to = results.resolve(name);
+        Files.createDirectories(to.toAbsolutePath().getParent());
+        Path part = results.resolve(PART + PARTS.getAndIncrement());
+        try {
+            Files.write(part, result);
+            Files.move(part, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    @Override
+    public void forget(String name) throws IOException {
+        Files.deleteIfExists(results.resolve(name));
+    }
+
+    @Override
+    public boolean has(String name) {
+        return Files.isRegularFile(results.resolve(name));
+    }
+
+    @Override
+    public Path journal() {
+        return results.resolve(".starling-compute-log");
+    }
+}

@@ -1,0 +1,39 @@
+package dev.starling.cli.compute;
+
+import java.time.LocalTime;
+import java.time.format.DateTimeParseException;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** A part of the day, such as 22:00-07:00; it may go past midnight. */
+record Hours(LocalTime from, LocalTime to) {
+    /** From what users write. */
+    static final class Converter implements ITypeConverter<Hours> {
+        @Override
+        public Hours convert(String text) {
+            String[] ends = text.split("-", -1);
+            try {
+                if (ends.length == 2) {
+                    Hours hours = new Hours(LocalTime.parse(ends[0]), LocalTime.parse(ends[1]));
+                    if (!hours.from.equals(hours.to)) {
+                        return hours;
+                    }
+                }
+            } catch (DateTimeParseException notThat) {
+                // As any other text.
+            }
+            throw new TypeConversionException("not hours: \"" + text + "\"; say two times such as 22:00-07:00");
+        }
+    }
+
+    boolean contains(LocalTime now) {
+        boolean after = !now.isBefore(from);
+        boolean before = now.isBefore(to);
+        return from.isBefore(to) ? after && before : after || before;
+    }
+
+    @Override
+    public String toString() {
+        return from + "-" + to;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.starling.cli.compute;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** A file that grows by whole lines. What was being written when the power went or the disk was full is cut off, so that nothing is taken for more than it is. */
+final class LineLog {
+    private static final int LOOK = 8 << 10;
+
+    private final Path file;
+
+    LineLog(Path file) {
+        this.file = file;
+    }
+
+    boolean exists() {
+        return Files.exists(file);
+    }
+
+    /** What is in it from earlier runs. */
+    List<String> lines() throws IOException {
+        if (!exists()) {
+            return List.of();
+        }
+        try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            all.truncate(whole(all));
+        }
+        return Files.readAllLines(file);
+    }
+
+    /** Up to where there are whole lines. */
+    private static long whole(FileChannel all) throws IOException {
+        for (long to = all.size(); to > 0; ) {
+            long from = Math.max(0, to - LOOK);
+            ByteBuffer some = ByteBuffer.allocate((int) (to - from));
+            while (some.hasRemaining() && all.read(some, from + some.position()) >= 0) {
+                // A read may bring less than there is.
+            }
+            for (int i = some.position() - 1; i >= 0; i--) {
+                if (some.get(i) == '\n') {
+                    return from + i + 1;
+                }
+            }
+            to = from;
+        }
+        return 0;
+    }
+
+    synchronized void add(String line) throws IOException {
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(line + "\n");
+        try (FileChannel to = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            long before = to.size();
+            try {
+                for (long at = before; bytes.hasRemaining(); ) {
+                    at += to.write(bytes, at);
+                }
+            } catch (IOException full) {
+                to.truncate(before);
+                throw full;
+            }
+        }
+    }
+
+    void delete() throws IOException {
+        Files.deleteIfExists(file);
+    }
+}

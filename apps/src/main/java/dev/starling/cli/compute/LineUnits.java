@@ -1,0 +1,138 @@
+package dev.starling.cli.compute;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Lines;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/**
+ * Each line of a file is a unit, but for blank ones; its result stands on the same line of a file of the same name, where it is one line itself. What is there so
+ * far stands in {@code NAME.part}: numbers of lines and results, and {@code -} with a number where one does not hold any more.
+ */
+final class LineUnits implements Units {
+    private static final String FORGOTTEN = "-";
+    /** What stands where there is no result. */
+    private static final String MISSING = "null";
+
+    private final List<String> lines;
+    private final List<String> names;
+    private final Path whole;
+    private final LineLog part;
+    private final Map<Integer, String> results = new ConcurrentHashMap<>();
+
+    private LineUnits(List<String> lines, Path whole) throws IOException {
+        this.lines = lines;
+        this.whole = whole;
+        names = IntStream.rangeClosed(1, lines.size())
+                .filter(number -> !lines.get(number - 1).isBlank())
+                .mapToObj(Integer::toString)
+                .toList();
+        part = new LineLog(whole.resolveSibling(whole.getFileName() + ".part"));
+        if (Files.exists(whole)) {
+            List<String> before = Files.readAllLines(whole);
+            for (int i = 0; i < before.size(); i++) {
+                results.put(i + 1, before.get(i));
+            }
+        }
+        for (String line : part.lines()) {
+            int blank = line.indexOf(' ');
+            if (line.matches(FORGOTTEN + "[0-9]{1,9}")) {
+                results.remove(Integer.parseInt(line.substring(1)));
+            } else if (blank > 0 && line.substring(0, blank).matches("[0-9]{1,9}")) {
+                results.put(Integer.parseInt(line.substring(0, blank)), line.substring(blank + 1));
+            }
+        }
+    }
+
+    static LineUnits of(Path file, Path folder) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            Lines input = new Lines(in);
+            for (Lines.Line line = input.next(); line != null; line = input.next()) {
+                if (line.problem() != Lines.Problem.NONE) {
+                    throw new CommandFailed(file + ", line " + (lines.size() + 1) + ": " + line.problem().text);
+                }
+                lines.add(
+                        line.text().endsWith("\r")
+                                ? line.text().substring(0, line.text().length() - 1)
+                                : line.text());
+            }
+        }
+        Files.createDirectories(folder);
+        Path whole = folder.resolve(file.getFileName().toString());
+        if (Files.exists(whole) && Files.isSameFile(file, whole)) {
+            throw new CommandFailed("results would be written over " + file + ": name another folder with --out");
+        }
+        return new LineUnits(lines, whole);
+    }
+
+    @Override
+    public List<String> names() {
+        return names;
+    }
+
+    @Override
+    public String edition() {
+        return String.join("\n", lines);
+    }
+
+    @Override
+    public byte[] input(String name) {
+        return (lines.get(Integer.parseInt(name) - 1) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public synchronized void keep(String name, byte[] result) throws IOException {
+        String text = new String(result, StandardCharsets.UTF_8);
+        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result)) {
+            throw new IllegalArgumentException("its result is no text; give the program files, one for each input");
+        }
+        text = text.stripTrailing();
+        if (text.contains("\n") || text.contains("\r")) {
+            throw new IllegalArgumentException(
+                    "its result has several lines; give the program files, one for each input");
+        }
+        part.add(name + " " + text);
+        results.put(Integer.parseInt(name), text);
+    }
+
+    @Override
+    public synchronized void forget(String name) throws IOException {
+        part.add(FORGOTTEN + name);
+        results.remove(Integer.parseInt(name));
+    }
+
+    @Override
+    public boolean has(String name) {
+        return results.containsKey(Integer.parseInt(name));
+    }
+
+    @Override
+    public Path journal() {
+        return whole.resolveSibling("." + whole.getFileName() + ".starling-compute-log");
+    }
+
+    @Override
+    public synchronized void finish() throws IOException {
+        Path next = whole.resolveSibling(whole.getFileName() + ".new");
+        try (BufferedWriter all = Files.newBufferedWriter(next)) {
+            for (int i = 1; i <= lines.size(); i++) {
+                all.write(lines.get(i - 1).isBlank() ? "" : results.getOrDefault(i, MISSING));
+                all.write('\n');
+            }
+        }
+        Files.move(next, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        part.delete();
+    }
+}

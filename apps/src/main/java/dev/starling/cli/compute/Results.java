@@ -1,0 +1,94 @@
+package dev.starling.cli.compute;
+
+import dev.starling.programs.jobs.SettledUnit;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Units with what is known of their results: one counts only for the input that it was computed from. */
+final class Results {
+    /** Enough to tell the inputs of one name from each other. */
+    private static final int DIGEST_BYTES = 12;
+
+    private final Units units;
+    private final Journal journal;
+    private final Map<String, Journal.Entry> known = new HashMap<>();
+    private final Map<String, String> inputs = new ConcurrentHashMap<>();
+
+    /** Looks through what there is; results of other inputs are taken away. */
+    Results(Units units, Journal journal) throws IOException {
+        this.units = units;
+        this.journal = journal;
+        for (String name : units.names()) {
+            if (units.has(name)) {
+                Journal.Entry entry = journal.entries().get(name);
+                if (entry != null && entry.input().equals(digest(units.input(name)))) {
+                    known.put(name, entry);
+                } else {
+                    units.forget(name);
+                }
+            }
+        }
+    }
+
+    List<String> names() {
+        return units.names();
+    }
+
+    /** Another one when there are other inputs. */
+    String edition() {
+        return digest(units.edition().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** What an earlier run has found out, by unit. */
+    Map<String, Journal.Entry> known() {
+        return known;
+    }
+
+    /** Who was wrong in an earlier run. */
+    Set<String> caught() {
+        return journal.caught();
+    }
+
+    byte[] input(String name) throws IOException {
+        byte[] input = units.input(name);
+        inputs.put(name, digest(input));
+        return input;
+    }
+
+    /** @throws IllegalArgumentException for a result that has no place there, with the reason */
+    void keep(String name, SettledUnit settled) throws IOException {
+        units.keep(name, settled.outcome().output());
+        journal.settled(
+                name, new Journal.Entry(settled.answer(), settled.workers(), inputs.getOrDefault(name, "unread")));
+    }
+
+    void forget(String name) throws IOException {
+        units.forget(name);
+        journal.reopened(name);
+    }
+
+    void caught(String worker) throws IOException {
+        journal.caught(worker);
+    }
+
+    void finish() throws IOException {
+        units.finish();
+    }
+
+    private static String digest(byte[] input) {
+        try {
+            byte[] all = MessageDigest.getInstance("SHA-256").digest(input);
+            return HexFormat.of().formatHex(all, 0, DIGEST_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each JVM has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package dev.starling.cli.compute;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.peer.Company;
+import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.peer.HostSettings;
+import dev.starling.programs.jobs.Employment;
+import dev.starling.programs.jobs.Volunteer;
+import dev.starling.programs.jobs.VolunteerOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code starling volunteer}. */
+@Command(
+        header = "Lend this computer to the jobs of others.",
+        description = {
+            "Computes for whoever is connected and runs 'starling compute'. Their programs reach nothing of this computer: no files, no"
+                    + " network. Stays until Ctrl-C, which ends them at once; what was done is credited.",
+            "",
+            "Waits while the computer is used by others than itself, and while it is on battery.",
+            "",
+            "With --json {\"event\":\"job\",\"submitter\",\"name\",\"refused\"}, {\"event\":\"paused\",\"reason\"}, {\"event\":\"resumed\"}"
+                    + " and at the end {\"event\":\"summary\",\"jobs\",\"done\",\"credit\"}."
+        },
+        footer = {
+            "  starling volunteer --mdns",
+            "  starling volunteer --bootstrap /ip4/192.0.2.7/tcp/9001 --hours 22:00-07:00 --cores 2"
+        })
+public final class VolunteerCommand extends CliCommand {
+    private static final int CORES_MAX = 1_024;
+    /** By then a connection is there, or something is wrong. */
+    private static final int REACHED_LOOKS = 2;
+
+    private static final long MEMORY_MIN = 64 << 10;
+
+    @Option(
+            names = "--cores",
+            paramLabel = "N",
+            order = 1,
+            description = "How many units at once. Default: as many as there are cores.")
+    private @Nullable Integer cores;
+
+    @Option(
+            names = "--memory",
+            paramLabel = "SIZE",
+            order = 2,
+            converter = ByteSize.class,
+            description = "What a program may have on each core; jobs that want more are refused. Default: 256MiB.")
+    private Long memory = VolunteerOptions.DEFAULT.memoryBytes();
+
+    @Option(
+            names = "--hours",
+            paramLabel = "FROM-TO",
+            order = 3,
+            converter = Hours.Converter.class,
+            description = "Only in these hours, such as 22:00-07:00.")
+    private @Nullable Hours hours;
+
+    @Option(names = "--always", order = 4, description = "Also while the computer is used, or on battery.")
+    private boolean always;
+
+    @Mixin
+    private final Company company = new Company();
+
+    @Mixin
+    private final HostSettings settings = new HostSettings();
+
+    public VolunteerCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        int many = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+        if (many < 1 || many > CORES_MAX) {
+            throw usage("--cores is 1 to " + CORES_MAX + ", not " + many);
+        }
+        if (memory < MEMORY_MIN) {
+            throw usage("--memory is at least 64KiB, not " + ByteSize.text((double) memory));
+        }
+        if (always && hours != null) {
+            throw usage("--always or --hours, not both");
+        }
+        VolunteerOptions options = new VolunteerOptions(many, memory, VolunteerOptions.DEFAULT.time());
+        Told told = new Told(console);
+        try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
+                Volunteer volunteer = Volunteer.on(session.peer(), options, told::news)) {
+            console.note(
+                    company.isExpected()
+                            ? "lends " + many + (many == 1 ? " core" : " cores") + "; Ctrl-C ends it"
+                            : "waits for jobs; Ctrl-C ends it");
+            try {
+                if (always) {
+                    session.stop().within(OwnersUse.EVERY.multipliedBy(REACHED_LOOKS));
+                    session.stop().check();
+                    company.tellIfAlone(session, console);
+                    session.stop().await();
+                }
+                mind(session, volunteer, many, console);
+            } finally {
+                told.summary(volunteer.employments());
+            }
+        }
+        return 0;
+    }
+
+    /** Whose computer it is comes first. */
+    private void mind(HostSession session, Volunteer volunteer, int many, Console console) {
+        OwnersUse use = new OwnersUse(OwnersUse.thisComputer(), hours);
+        String before = "";
+        for (long look = 0; ; look++) {
+            if (look == REACHED_LOOKS) {
+                company.tellIfAlone(session, console);
+            }
+            String now = use.objection();
+            if (!now.equals(before)) {
+                volunteer.cores(now.isEmpty() ? many : 0);
+                if (console.json()) {
+                    console.out()
+                            .lineNow((now.isEmpty()
+                                            ? JsonLine.event("resumed")
+                                            : JsonLine.event("paused").with("reason", now))
+                                    .end());
+                } else {
+                    console.note(now.isEmpty() ? "goes on" : "waits: " + now);
+                }
+                before = now;
+            }
+            session.stop().within(OwnersUse.EVERY);
+            session.stop().check();
+        }
+    }
+
+    /** What a person, or a program, hears of the jobs. */
+    private static final class Told {
+        private final Console console;
+        private final Map<String, Employment> known = new HashMap<>();
+
+        Told(Console console) {
+            this.console = console;
+        }
+
+        synchronized void news(Employment now) {
+            String key = now.submitter() + " " + now.name() + " " + now.refused();
+            Employment before = known.put(key, now);
+            if (before != null) {
+                return;
+            }
+            if (console.json()) {
+                JsonLine line = JsonLine.event("job")
+                        .with("submitter", now.submitter().toString())
+                        .with("name", now.name());
+                console.out()
+                        .lineNow((now.refused().isEmpty()
+                                        ? line.withNull("refused")
+                                        : line.with("refused", now.refused()))
+                                .end());
+            } else {
+                String name = TerminalText.inline(now.name()) + " of " + now.submitter();
+                console.note(now.refused().isEmpty() ? "computes " + name : "refuses " + name + ": " + now.refused());
+            }
+        }
+
+        void summary(List<Employment> all) {
+            long done = all.stream().mapToLong(Employment::done).sum();
+            long credit = all.stream().mapToLong(Employment::credit).sum();
+            console.result(
+                    () -> JsonLine.event("summary")
+                            .with("jobs", all.size())
+                            .with("done", done)
+                            .with("credit", credit),
+                    () -> done + (done == 1 ? " result" : " results") + " for " + all.size()
+                            + (all.size() == 1 ? " job" : " jobs") + ", " + credit + " steps");
+        }
+    }
+}

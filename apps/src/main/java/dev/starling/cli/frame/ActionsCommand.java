@@ -1,0 +1,49 @@
+package dev.starling.cli.frame;
+
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Parameters;
+
+/** A command that only has others below it. */
+public abstract class ActionsCommand extends CliCommand {
+    private final Commands actions;
+    private final String question;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "What to do.")
+    private String action = "";
+
+    /** @param question asked of who names none */
+    public ActionsCommand(Shell shell, Commands actions, String question) {
+        super(shell);
+        this.actions = actions;
+        this.question = question;
+    }
+
+    @Override
+    public final Commands parts() {
+        return actions;
+    }
+
+    /** Runs only where no action was named. */
+    @Override
+    public final int run(Console console) {
+        throw usage(action.isEmpty() ? question : "there is no action \"" + action + "\"" + actions.insteadOf(action));
+    }
+
+    /** The actions' options are in their own help. */
+    @Override
+    public final void narrow(CommandSpec whole) {
+        for (OptionSpec option : List.copyOf(whole.options())) {
+            if (!isCommon(option)) {
+                whole.remove(option);
+            }
+        }
+        for (PositionalParamSpec argument : List.copyOf(whole.positionalParameters())) {
+            whole.remove(argument);
+        }
+        whole.usageMessage().customSynopsis(whole.qualifiedName() + " ACTION [OPTIONS]");
+        whole.usageMessage().commandListHeading("%n@|bold Actions:|@%n");
+    }
+}

@@ -1,0 +1,26 @@
+package dev.starling.cli.frame;
+
+import dev.starling.core.IpAddress;
+import java.util.Comparator;
+import java.util.List;
+
+/** Where people open a page that this machine serves. */
+public final class PageHost {
+    /** All addresses of this machine. */
+    public static final String EVERYWHERE = "0.0.0.0";
+
+    private PageHost() {}
+
+    /** For an address to listen at, those that others say, the likeliest first. */
+    public static List<String> reachedAt(Worlds worlds, String host) {
+        if (!host.equals(EVERYWHERE)) {
+            return List.of(host.contains(":") ? "[" + host + "]" : host);
+        }
+        List<String> own = worlds.ownAddresses().stream()
+                .filter(address -> address.v4() && !address.isLoopback())
+                .map(IpAddress::toString)
+                .sorted(Comparator.comparing(address -> !address.startsWith("192.168.")))
+                .toList();
+        return own.isEmpty() ? List.of("127.0.0.1") : own;
+    }
+}

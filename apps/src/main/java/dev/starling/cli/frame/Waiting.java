@@ -1,0 +1,55 @@
+package dev.starling.cli.frame;
+
+import dev.starling.peer.World;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Waits for what a world does, and for Ctrl-C. */
+public final class Waiting {
+    private static final long SLICE_MS = 50;
+
+    private Waiting() {}
+
+    /**
+     * Runs what may block on a thread of its own and waits for its result. A stop ends the waiting; what goes on beside
+     * ends when the world is closed.
+     *
+     * @throws Stop.Stopped on Ctrl-C
+     */
+    public static <T> T of(World world, Stop stop, String name, Supplier<T> blocking) {
+        stop.check();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        world.spawn(name, () -> complete(result, blocking));
+        while (true) {
+            try {
+                return result.get(SLICE_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException notYet) {
+                stop.check();
+            } catch (InterruptedException e) {
+                stop.with(ExitCode.FAILED);
+            } catch (ExecutionException e) {
+                stop.check();
+                throw cause(e);
+            }
+        }
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, Supplier<T> blocking) {
+        try {
+            result.complete(blocking.get());
+        } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    private static RuntimeException cause(ExecutionException e) {
+        return switch (e.getCause()) {
+            case RuntimeException failure -> failure;
+            case Error error -> throw error;
+            case null, default -> new IllegalStateException(e);
+        };
+    }
+}

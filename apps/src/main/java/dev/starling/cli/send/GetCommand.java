@@ -1,0 +1,194 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.peer.HostSettings;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Getting;
+import dev.starling.transfer.Offered;
+import dev.starling.transfer.Progress;
+import dev.starling.transfer.Transfers;
+import dev.starling.wormhole.Code;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling get}. */
+@Command(
+        header = "Get what somebody sends, by its code.",
+        description = {
+            "The sender says 'starling send FILE', or 'wormhole send FILE' with magic-wormhole's program. Between two Starlings a"
+                    + " transfer that was interrupted goes on where it ended: say the same again. Nothing that exists is replaced.",
+            "",
+            "With --json {\"event\":\"offer\",\"name\",\"folder\",\"bytes\",\"files\",\"from\"}, then"
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\"}, where kept was there from an earlier attempt; or"
+                    + " {\"event\":\"text\",\"text\"}."
+        },
+        footer = {
+            "  starling get 7-crossover-clockwork",
+            "  starling get 7-crossover-clockwork --output ~/Downloads/holiday",
+            "  starling get 7-crossover-clockwork --yes --json"
+        })
+public final class GetCommand extends CliCommand {
+    /** As magic-wormhole's programs say it. */
+    private static final String UNWANTED = "transfer rejected";
+
+    @Parameters(arity = "0..1", paramLabel = "CODE", description = "The code; asked for where it is left out.")
+    private @Nullable String code;
+
+    @Option(
+            names = {"-o", "--output", "--output-file"},
+            paramLabel = "PATH",
+            order = 1,
+            description = "Where to save it, by another name or elsewhere; a folder that exists takes it in.")
+    private @Nullable Path output;
+
+    @Option(
+            names = {"-y", "--yes", "--accept-file"},
+            order = 2,
+            description = "Do not ask whether to save it; on a terminal that is done otherwise.")
+    private boolean yes;
+
+    @Option(names = "--as-typed", order = 3, description = "Take the code as it is, though a word looks mistyped.")
+    private boolean asTyped;
+
+    @Mixin
+    private final MeetingPlace place = new MeetingPlace();
+
+    @Mixin
+    private final HostSettings settings = HostSettings.forBulk();
+
+    public GetCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        place.check(this);
+        Code wanted = code();
+        try (HostSession session = HostSession.open(shell(), console, settings, place::apply);
+                Getting getting =
+                        Transfers.on(session.peer()).get(wanted, options -> place.apply(options, this, console))) {
+            Offered offered = session.await("the sender", getting::offered);
+            switch (offered) {
+                case Offered.Text(String text) ->
+                    console.result(() -> JsonLine.event("text").with("text", text), () -> TerminalText.block(text));
+                case Offered.Files files -> take(session, getting, files, console);
+            }
+            return ExitCode.DONE;
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Code code() {
+        String typed = code;
+        if (typed == null) {
+            if (!shell().errIsTerminal()) {
+                throw usage("which code? The sender has it: starling get CODE");
+            }
+            typed = Questions.ask(shell(), "code:").orElse("");
+        }
+        Code given;
+        try {
+            given = asTyped ? new Code(typed) : Code.typed(typed);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+        if (!asTyped && given.meant().isPresent()) {
+            throw usage("\"" + given + "\" looks mistyped, and there is one attempt for each code; did you mean "
+                    + given.meant().get() + "? If not, say --as-typed");
+        }
+        return given;
+    }
+
+    private void take(HostSession session, Getting getting, Offered.Files files, Console console) {
+        if (console.json()) {
+            console.out()
+                    .lineNow(JsonLine.event("offer")
+                            .with("name", files.name())
+                            .with("folder", files.folder())
+                            .with("bytes", files.bytes())
+                            .with("files", files.files())
+                            .with("from", files.from())
+                            .end());
+        }
+        FileDoor.Place named = target(files);
+        boolean asks = shell().errIsTerminal() && !yes && !console.json();
+        if (named.exists() && !asks) {
+            getting.refuse(UNWANTED);
+            throw new CommandFailed(named.target() + " exists, and is not replaced; say --output "
+                    + named.beside().target().getFileName());
+        }
+        FileDoor.Place to = named.exists() ? named.beside() : named;
+        enough(getting, files, to);
+        String what = TerminalText.inline(files.name())
+                + (files.folder() ? "/: " + files.files() + " files, " : ": ")
+                + ByteSize.text((double) files.bytes())
+                + (files.from().isEmpty() ? "" : " from " + TerminalText.inline(files.from()));
+        if (asks && !Questions.agrees(shell(), what + ". " + question(named, to), true)) {
+            getting.refuse(UNWANTED);
+            throw new CommandFailed("not saved");
+        }
+        if (!asks) {
+            console.note(what);
+        }
+        FileDoor.Place chosen = to;
+        String where;
+        try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
+            where = session.await("the transfer", () -> getting.take(chosen.store()));
+        } catch (PeerException broken) {
+            throw new CommandFailed(broken.getMessage()
+                    + (files.resumable() && chosen.begun()
+                            ? "; what has come is kept: the same command goes on, also with a new code"
+                            : ""));
+        }
+        Progress end = getting.progress();
+        console.result(
+                () -> JsonLine.event("received")
+                        .with("path", where)
+                        .with("bytes", files.bytes())
+                        .with("kept", end.kept())
+                        .with("way", end.way()),
+                () -> "saved: " + TerminalText.inline(where));
+    }
+
+    private FileDoor.Place target(Offered.Files files) {
+        FileDoor door = shell().worlds().files();
+        if (output == null) {
+            return door.place(Path.of(""), files.name());
+        }
+        return Files.isDirectory(output) ? door.place(output, files.name()) : door.place(output);
+    }
+
+    private static String question(FileDoor.Place named, FileDoor.Place to) {
+        if (named.exists()) {
+            return TerminalText.inline(named.target().toString()) + " exists. Save as "
+                    + TerminalText.inline(to.target().getFileName().toString()) + "?";
+        }
+        return to.begun() ? "Go on with it here?" : "Save here?";
+    }
+
+    private static void enough(Getting getting, Offered.Files files, FileDoor.Place to) {
+        OptionalLong free = to.store().free();
+        if (free.isPresent() && free.getAsLong() < files.bytes()) {
+            getting.refuse("not enough room");
+            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", and "
+                    + ByteSize.text((double) free.getAsLong()) + " are free there");
+        }
+    }
+}

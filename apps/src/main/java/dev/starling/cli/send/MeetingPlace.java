@@ -1,0 +1,139 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerOptions;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.wormhole.transit.Hints;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where two who share a code meet, and how their bytes go; in magic-wormhole's words where these mean the same. */
+final class MeetingPlace {
+    private static final String SERVER_VARIABLE = "WORMHOLE_RELAY_URL";
+    private static final String RELAY_VARIABLE = "WORMHOLE_TRANSIT_HELPER";
+
+    @Option(
+            names = "--relay-url",
+            paramLabel = "URL",
+            order = 10,
+            description = "The mailbox server where both sides meet, ws://HOST:PORT/v1; the other side has to use the"
+                    + " same. Default: the variable " + SERVER_VARIABLE + ", or magic-wormhole's public one.")
+    private @Nullable String server;
+
+    @Option(
+            names = "--transit-helper",
+            paramLabel = "tcp:HOST:PORT",
+            order = 11,
+            description = "The relay for bytes that find no direct way; \"none\" for none. Default: the variable "
+                    + RELAY_VARIABLE + ", or magic-wormhole's public one.")
+    private @Nullable String relay;
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddress.class,
+            order = 12,
+            description =
+                    "A peer that relays and helps through NATs, such as 'starling seed --relay'; may be repeated.")
+    private List<Multiaddr> bootstrap = new ArrayList<>();
+
+    @Option(names = "--no-listen", order = 13, description = "Open no port: the other side is dialed, or a relay.")
+    private boolean closed;
+
+    @Option(
+            names = "--verify",
+            order = 14,
+            description = "Show a number that is the same on both sides, and ask before anything is given.")
+    private boolean verify;
+
+    @Option(names = "--hide-progress", order = 15, description = "Do not show how far it is.")
+    private boolean quiet;
+
+    MeetingPlace() {}
+
+    boolean quiet() {
+        return quiet;
+    }
+
+    /** What the host underneath needs. */
+    void apply(PeerOptions options) {
+        if (!closed) {
+            options.listen("/ip4/0.0.0.0/tcp/0");
+        }
+        if (!bootstrap.isEmpty()) {
+            options.listen("/ip4/0.0.0.0/udp/0/quic-v1");
+        }
+        bootstrap.forEach(address -> options.bootstrap(address.toString()));
+    }
+
+    /** Refuses what picocli cannot know to be wrong. */
+    void check(CliCommand command) {
+        set(new TransferOptions(), command);
+    }
+
+    private void set(TransferOptions options, CliCommand command) {
+        Shell shell = command.shell();
+        String url = server == null ? shell.variable(SERVER_VARIABLE) : server;
+        if (!url.isEmpty()) {
+            options.server(server(url, command));
+        }
+        String helper = relay == null ? shell.variable(RELAY_VARIABLE) : relay;
+        if (!helper.isEmpty()) {
+            options.relay(helper.equals("none") ? Optional.empty() : Optional.of(place(helper, command)));
+        }
+    }
+
+    void apply(TransferOptions options, CliCommand command, Console console) {
+        Shell shell = command.shell();
+        set(options, command);
+        options.listens(!closed).notes(note -> {
+            if (shell.errIsTerminal()) {
+                // How far it is stands there.
+                Console.write(shell, Progress.CLEAR);
+            }
+            console.note(note);
+        });
+        if (verify) {
+            options.verified(verifier ->
+                    Questions.agrees(shell, "verifier: " + verifier + "\nThe same on the other side?", false));
+        }
+    }
+
+    private static URI server(String url, CliCommand command) {
+        URI uri;
+        try {
+            uri = URI.create(url);
+        } catch (IllegalArgumentException e) {
+            uri = URI.create("");
+        }
+        if (!("ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme())) || uri.getHost() == null) {
+            throw command.usage("\"" + url + "\" is no mailbox server; one is like ws://192.0.2.7:4000/v1");
+        }
+        return uri;
+    }
+
+    private static Hints.Place place(String helper, CliCommand command) {
+        String[] parts = helper.split(":", 2);
+        int colon = helper.lastIndexOf(':');
+        if (parts.length == 2
+                && parts[0].equals("tcp")
+                && colon > 4
+                && helper.substring(colon + 1).matches("[0-9]{1,5}")) {
+            int port = Integer.parseInt(helper.substring(colon + 1));
+            String host = helper.substring(4, colon).replaceAll("[\\[\\]]", "");
+            if (port > 0 && port < 65_536) {
+                return new Hints.Place(host, port);
+            }
+        }
+        throw command.usage("\"" + helper + "\" is no relay; one is like tcp:192.0.2.7:4001");
+    }
+}

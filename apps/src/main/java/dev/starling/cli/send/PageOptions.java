@@ -1,0 +1,173 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileTable;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.PageHost;
+import dev.starling.cli.frame.QrPicture;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import dev.starling.wormhole.Code;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code starling send --page}: for people of the same network who have a browser and no Starling. */
+final class PageOptions {
+    private static final int PORT = 8801;
+    private static final Duration SLICE = Duration.ofMillis(100);
+    /** So many of them without a file that comes: between two of them there is a moment. */
+    private static final int QUIET_SLICES = 5;
+
+    @Option(
+            names = "--page",
+            order = 5,
+            description =
+                    "Serve a page instead, on which people of the same network fetch it in any browser, and leave files of"
+                            + " their own. Ends when --to people have all; without a PATH at Ctrl-C.")
+    private boolean wanted;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            order = 6,
+            description = "Where --page is served; 0 for any port that is free. Default: " + PORT + ".")
+    private @Nullable Integer port;
+
+    @Option(
+            names = "--into",
+            paramLabel = "DIR",
+            order = 7,
+            description = "Where that lands what people leave on --page. Default: the current folder.")
+    private @Nullable Path into;
+
+    PageOptions() {}
+
+    boolean wanted() {
+        return wanted;
+    }
+
+    /** Refuses what picocli cannot know to be wrong. */
+    void check(CliCommand command) {
+        if (!wanted && (port != null || into != null)) {
+            throw command.usage((port != null ? "--port" : "--into") + " goes with --page");
+        }
+        if (port != null && (port < 0 || port > 65_535)) {
+            throw command.usage("--port is 0 to 65535, not " + port);
+        }
+        if (into != null && !Files.isDirectory(into)) {
+            throw command.usage("--into is a folder that exists, not \"" + into + "\"");
+        }
+    }
+
+    /** Serves the page until so many have everything. */
+    int serve(CliCommand command, Console console, @Nullable Contents contents, String text, Code code, int people) {
+        Stop stop = new Stop();
+        command.shell().worlds().signalsTo(stop);
+        AtomicInteger done = new AtomicInteger();
+        FileTable.Plan plan = new FileTable.Plan(
+                PageHost.EVERYWHERE,
+                port == null ? PORT : port,
+                code.text(),
+                contents,
+                text,
+                into == null ? Path.of("") : into,
+                new Told(console, done));
+        try (FileTable table = command.shell().worlds().table(plan)) {
+            tell(command, console, table.port(), code);
+            boolean ends = contents != null || !text.isEmpty();
+            // Whoever has all may still be leaving something.
+            for (int quiet = 0; !ends || done.get() < people || quiet < QUIET_SLICES; ) {
+                stop.within(SLICE);
+                stop.check();
+                quiet = table.isTaking() ? 0 : Math.min(QUIET_SLICES, quiet + 1);
+            }
+        }
+        Listing listing = contents == null ? null : contents.listing();
+        console.result(
+                () -> {
+                    JsonLine line = JsonLine.event("sent").with("receivers", people);
+                    return listing == null
+                            ? line
+                            : line.with("name", listing.name())
+                                    .with("bytes", listing.bytes())
+                                    .with("files", listing.files());
+                },
+                () -> (listing == null ? "the text" : TerminalText.inline(listing.name())) + " has arrived"
+                        + (people == 1 ? "" : " at all " + people));
+        return ExitCode.DONE;
+    }
+
+    private static void tell(CliCommand command, Console console, int port, Code code) {
+        String page = "http://"
+                + PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE)
+                        .getFirst() + ":" + port + "/";
+        String whole = page + "#" + URLEncoder.encode(code.text(), StandardCharsets.UTF_8);
+        console.result(
+                () -> JsonLine.event("page")
+                        .with("url", whole)
+                        .with("port", port)
+                        .with("code", code.text()),
+                () -> "page: " + page + "\ncode: " + TerminalText.inline(code.text()));
+        if (!console.json() && command.shell().outIsTerminal()) {
+            console.out().lineNow(QrPicture.lines(whole));
+        }
+        console.note(
+                "whoever is on the same network opens that in a browser; who can listen to the network can read along");
+    }
+
+    /** What happens on the page, a line each. */
+    private record Told(Console console, AtomicInteger done) implements FileTable.Watch {
+        @Override
+        public void entered(String who) {
+            console.note(who + " has opened the page");
+        }
+
+        @Override
+        public void gave(String what, long bytes, String who) {
+            if (console.json()) {
+                line("given", "name", what, bytes, who);
+            } else {
+                console.note(who + " has " + TerminalText.inline(what) + ", " + ByteSize.text((double) bytes));
+            }
+        }
+
+        @Override
+        public void hasAll(String who) {
+            done.incrementAndGet();
+        }
+
+        @Override
+        public void took(String where, long bytes, String who) {
+            if (console.json()) {
+                line("left", "path", where, bytes, who);
+            } else {
+                console.note(who + " has left " + TerminalText.inline(where) + ", " + ByteSize.text((double) bytes));
+            }
+        }
+
+        private void line(String event, String name, String value, long bytes, String who) {
+            console.out()
+                    .lineNow(JsonLine.event(event)
+                            .with(name, value)
+                            .with("bytes", bytes)
+                            .with("who", who)
+                            .end());
+        }
+
+        @Override
+        public void problem(String what) {
+            console.note(what);
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.peer.HostSettings;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Sending;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.Transfers;
+import dev.starling.wormhole.Code;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling send}. */
+@Command(
+        header = "Send a file, a folder or a text to whoever has a short code.",
+        description = {
+            "Prints a code; the other person says 'starling get CODE', or 'wormhole receive CODE' with magic-wormhole's program."
+                    + " Stays until everything has arrived; a receiver who was interrupted goes on with the same code.",
+            "",
+            "With --json {\"event\":\"code\",\"code\"}, then {\"event\":\"sent\",\"name\",\"bytes\",\"files\",\"receivers\",\"uploaded\"}."
+        },
+        footer = {
+            "  starling send holiday/",
+            "  starling send holiday/ --page",
+            "  starling send one.jpg two.jpg notes/",
+            "  starling send --text hello",
+            "  starling send talk.pdf --to 8",
+            "  starling send backup.tar --relay-url ws://192.0.2.7:4000/v1 --transit-helper tcp:192.0.2.7:4001"
+        })
+public final class SendCommand extends CliCommand {
+    private static final int TEXT_BYTES_MAX = 1 << 20;
+    private static final int RECEIVERS_MAX = 1_000;
+    private static final int WORDS_MAX = 16;
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "PATH",
+            description = "The file or folder. Several arrive in a folder that is called as the one they lie in.")
+    private List<Path> paths = new ArrayList<>();
+
+    @Option(names = "--text", paramLabel = "TEXT", order = 1, description = "A text in place of a file; - reads stdin.")
+    private @Nullable String text;
+
+    @Option(
+            names = "--to",
+            paramLabel = "COUNT",
+            order = 2,
+            description = "How many people may get it with the code; they pass pieces on to each other. Default: 1.")
+    private int receivers = 1;
+
+    @Option(
+            names = "--code",
+            paramLabel = "CODE",
+            order = 3,
+            description = "A code that you have agreed on, a number first: 7-our-secret. Default: a new one.")
+    private @Nullable String code;
+
+    @Option(
+            names = {"-c", "--code-length"},
+            paramLabel = "WORDS",
+            order = 4,
+            description = "How many words a new code has. Default: 2, which is one guess in 65,536.")
+    private int words = 2;
+
+    @Mixin
+    private final PageOptions page = new PageOptions();
+
+    @Mixin
+    private final MeetingPlace place = new MeetingPlace();
+
+    @Mixin
+    private final HostSettings settings = HostSettings.forBulk();
+
+    public SendCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        place.check(this);
+        page.check(this);
+        if (paths.isEmpty() == (text == null) && !(page.wanted() && text == null)) {
+            throw usage(
+                    paths.isEmpty() ? "what? Say a file or a folder, or --text" : "--text is sent in place of a file");
+        }
+        if (receivers < 1 || receivers > RECEIVERS_MAX) {
+            throw usage("--to is 1 to " + RECEIVERS_MAX + ", not " + receivers);
+        }
+        if (words < 1 || words > WORDS_MAX) {
+            throw usage("--code-length is 1 to " + WORDS_MAX + ", not " + words);
+        }
+        if (code != null && !Code.isValid(code)) {
+            throw usage(
+                    "--code: \"" + code + "\" is none; one begins with a number and has no spaces, as 7-our-secret");
+        }
+        // Looked at before anything is opened: what cannot be read is told at once.
+        FileDoor.@Nullable Given given = paths.isEmpty() ? null : read();
+        if (page.wanted()) {
+            return page.serve(
+                    this,
+                    console,
+                    given == null ? null : given.contents(),
+                    text == null ? "" : said(),
+                    code == null ? newCode() : new Code(code),
+                    receivers);
+        }
+        try (HostSession session = HostSession.open(shell(), console, settings, place::apply)) {
+            Transfers transfers = Transfers.on(session.peer());
+            try (Sending sending = given == null
+                    ? transfers.send(said(), options -> set(options, console))
+                    : transfers.send(given.contents(), options -> set(options, console))) {
+                return follow(session, sending, given, console);
+            }
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** As a mailbox server would begin it. */
+    private Code newCode() {
+        byte[] random = new byte[words + 1];
+        new SecureRandom().nextBytes(random);
+        return Code.at(String.valueOf(1 + (random[0] & 7)), Arrays.copyOfRange(random, 1, random.length));
+    }
+
+    private FileDoor.Given read() {
+        try {
+            return shell().worlds().files().give(paths);
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private String said() {
+        if (text == null || !text.equals("-")) {
+            return String.valueOf(text);
+        }
+        try {
+            byte[] bytes = shell().in().readNBytes(TEXT_BYTES_MAX + 1);
+            if (bytes.length > TEXT_BYTES_MAX) {
+                throw new CommandFailed("a text has at most " + TEXT_BYTES_MAX + " bytes; send it as a file");
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot read stdin: " + e.getMessage());
+        }
+    }
+
+    private void set(TransferOptions options, Console console) {
+        place.apply(options, this, console);
+        options.from(shell().worlds().ownName()).words(words).receivers(receivers);
+        if (code != null) {
+            options.code(new Code(code));
+        }
+    }
+
+    private int follow(HostSession session, Sending sending, FileDoor.@Nullable Given given, Console console) {
+        String name = "a text";
+        if (given != null) {
+            Listing listing = given.contents().listing();
+            name = name(listing);
+            console.note("sending " + name + ", " + size(listing));
+            given.leftOut().forEach(one -> console.note("left out: " + one));
+        }
+        Code made = session.await("the code", sending::code);
+        console.result(
+                () -> JsonLine.event("code").with("code", made.text()),
+                () -> "code: " + TerminalText.inline(made.text()));
+        console.note("the other person says  starling get " + made + "  or  wormhole receive " + made);
+        try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
+            session.await("the transfer", () -> {
+                sending.await();
+                return true;
+            });
+        }
+        String sent = name;
+        console.result(
+                () -> json(given, session),
+                () -> sent + " has arrived" + (receivers == 1 ? "" : " at all " + receivers));
+        return ExitCode.DONE;
+    }
+
+    private JsonLine json(FileDoor.@Nullable Given given, HostSession session) {
+        JsonLine line = JsonLine.event("sent");
+        if (given != null) {
+            Listing listing = given.contents().listing();
+            line.with("name", listing.name()).with("bytes", listing.bytes()).with("files", listing.files());
+        }
+        // All that went into sockets, so that one sees how much the receivers have given each other.
+        long uploaded = session.peer().status().counters().entrySet().stream()
+                .filter(counter -> counter.getKey().endsWith("link-bytes-out"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return line.with("receivers", receivers).with("uploaded", uploaded);
+    }
+
+    private static String name(Listing listing) {
+        return TerminalText.inline(listing.name()) + (listing.folder() ? "/" : "");
+    }
+
+    private static String size(Listing listing) {
+        return (listing.folder() ? listing.files() + " files, " : "") + ByteSize.text((double) listing.bytes());
+    }
+}

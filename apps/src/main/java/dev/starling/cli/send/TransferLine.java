@@ -1,0 +1,90 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** One line on a terminal that tells how far a transfer is, how fast, and how long it will take. */
+public final class TransferLine implements AutoCloseable {
+    private static final long EVERY_MS = 200;
+    /** The rate is that of the last seconds: what was before says nothing about the rest. */
+    private static final int SAMPLES = 15;
+
+    private final Shell shell;
+    private final Supplier<dev.starling.transfer.Progress> progress;
+    private final long[] bytes = new long[SAMPLES];
+    private final long[] atNs = new long[SAMPLES];
+    private int count;
+    private final Thread drawing;
+
+    private TransferLine(Shell shell, boolean shown, Supplier<dev.starling.transfer.Progress> progress) {
+        this.shell = shell;
+        this.progress = progress;
+        drawing = Thread.ofVirtual().name("progress").unstarted(this::draw);
+        if (shown) {
+            drawing.start();
+        }
+    }
+
+    /** Begins to show it where somebody sees it. */
+    public static TransferLine begin(Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
+        return new TransferLine(shell, shell.errIsTerminal() && !quiet, progress);
+    }
+
+    private void draw() {
+        try {
+            while (true) {
+                Thread.sleep(EVERY_MS);
+                String text = text(progress.get(), System.nanoTime());
+                if (!text.isEmpty()) {
+                    Console.write(shell, Progress.CLEAR + text);
+                }
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    String text(dev.starling.transfer.Progress now, long nowNs) {
+        if (now.total() == 0 || now.way().isEmpty()) {
+            return "";
+        }
+        int slot = count % SAMPLES;
+        int oldest = count < SAMPLES ? 0 : (count + 1) % SAMPLES;
+        bytes[slot] = now.done();
+        atNs[slot] = nowNs;
+        count++;
+        double seconds = (nowNs - atNs[oldest]) / 1e9;
+        double rate = seconds > 0 ? (now.done() - bytes[oldest]) / seconds : 0;
+        StringBuilder text = new StringBuilder()
+                .append(100 * now.done() / now.total())
+                .append(" % of ")
+                .append(ByteSize.text((double) now.total()));
+        if (rate > 0) {
+            long left = Math.round((now.total() - now.done()) / rate);
+            text.append(", ").append(ByteSize.text(rate)).append("/s, ");
+            text.append(left == 0 ? "nearly there" : Durations.text(Duration.ofSeconds(left)) + " left");
+        }
+        if (now.receivers() > 1) {
+            text.append(", ").append(now.receivers()).append(" receivers");
+        }
+        return text.append(", ").append(now.way()).toString();
+    }
+
+    @Override
+    public void close() {
+        if (drawing.isAlive()) {
+            drawing.interrupt();
+            try {
+                drawing.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            Console.write(shell, Progress.CLEAR);
+        }
+    }
+}

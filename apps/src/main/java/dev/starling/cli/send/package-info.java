@@ -1,0 +1,5 @@
+/** Commands that give files to people, and get them. */
+@NullMarked
+package dev.starling.cli.send;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,119 @@
+package dev.starling.cli.sharing;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.peer.World;
+import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FoundFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** What was found, under numbers that people type. Safe to use from any thread. */
+final class Findings {
+    /** Who answers one search with more is not heard to the end, and so many are remembered. */
+    private static final int MAX = 10_000;
+
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    private final Results results;
+    private final World world;
+    /** By their numbers, which go on from search to search. */
+    private final Map<Integer, FoundFile> all = new TreeMap<>();
+
+    private final Map<String, Integer> numbers = new HashMap<>();
+    private final Set<Integer> answers = new HashSet<>();
+    private int last;
+    private Duration lastAt = Duration.ZERO;
+    private boolean over;
+
+    Findings(Results results, World world) {
+        this.results = results;
+        this.world = world;
+    }
+
+    /** Another answer: told to the user once in each search. */
+    void add(FoundFile found) {
+        int number;
+        synchronized (this) {
+            if (answers.size() == MAX) {
+                return;
+            }
+            number = numbers.computeIfAbsent(found.key(), unknown -> ++last);
+            all.put(number, found);
+            lastAt = world.elapsed();
+            if (!answers.add(number)) {
+                return;
+            }
+        }
+        results.tell(
+                () -> {
+                    JsonLine line = JsonLine.event("found")
+                            .with("number", number)
+                            .with("name", found.name())
+                            .with("bytes", found.bytes())
+                            .with("owner", found.owner());
+                    found.sha1().ifPresent(sha1 -> line.with("sha1", sha1.hex()));
+                    return line;
+                },
+                () -> number + "  " + TerminalText.inline(found.name()) + "  " + ByteSize.text((double) found.bytes())
+                        + "  "
+                        + results.paint().faint(TerminalText.inline(found.owner())));
+    }
+
+    synchronized Optional<FoundFile> get(int number) {
+        return Optional.ofNullable(all.get(number));
+    }
+
+    /** The same file at all who have it, this owner first. */
+    synchronized List<FileFetch.Source> sources(FoundFile wanted) {
+        List<FileFetch.Source> sources = new ArrayList<>();
+        sources.add(wanted.source());
+        all.values().stream()
+                .filter(other -> !other.equals(wanted)
+                        && wanted.sha1().isPresent()
+                        && other.sha1().equals(wanted.sha1())
+                        && other.bytes() == wanted.bytes())
+                .forEach(other -> sources.add(other.source()));
+        return sources;
+    }
+
+    /** A search begins. */
+    synchronized void begin() {
+        over = false;
+        answers.clear();
+        if (all.size() >= MAX) {
+            all.clear();
+            numbers.clear();
+        }
+        lastAt = world.elapsed();
+    }
+
+    /** Whoever was asked has no more to say. */
+    synchronized void end() {
+        over = true;
+    }
+
+    /** Waits until nothing more comes for a while, or for all of the time where there was no answer; whether there was one. */
+    boolean settled(Duration quiet, Duration most) {
+        Duration until = world.elapsed().plus(most);
+        while (world.elapsed().compareTo(until) < 0) {
+            synchronized (this) {
+                if (over || (!answers.isEmpty() && world.elapsed().minus(lastAt).compareTo(quiet) > 0)) {
+                    break;
+                }
+            }
+            world.sleep(TICK);
+        }
+        synchronized (this) {
+            return !answers.isEmpty();
+        }
+    }
+}

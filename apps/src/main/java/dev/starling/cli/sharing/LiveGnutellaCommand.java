@@ -1,0 +1,232 @@
+package dev.starling.cli.sharing;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.programs.gnutella.GnutellaMember;
+import dev.starling.programs.gnutella.GnutellaMember.Position;
+import dev.starling.programs.transfer.Downloads;
+import dev.starling.programs.transfer.FoundFile;
+import dev.starling.programs.transfer.SharedFiles;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling gnutella}. */
+@Command(
+        header = "Share a folder, search and fetch by Gnutella.",
+        description = {
+            "Joins a network without a server, of Starling or other programs, and stays until Ctrl-C. Type search WORDS, get N, peers or quit.",
+            "",
+            "With --json {\"event\":\"listening\",\"address\",\"role\",\"files\"}, {\"event\":\"neighbour\",\"address\",\"role\",\"program\"},"
+                    + " {\"event\":\"found\",\"number\",\"name\",\"bytes\",\"owner\",\"sha1\"},"
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"checked\"}."
+        },
+        footer = {
+            "  starling gnutella music/ --listen 192.0.2.7:6346",
+            "  starling gnutella --connect 192.0.2.7:6346 --search moonlight --get"
+        })
+public final class LiveGnutellaCommand extends CliCommand {
+    private static final String LISTEN = "0.0.0.0:6346";
+    private static final String ANYWHERE = "0.0.0.0:0";
+
+    @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Its files are found, and given to whoever asks.")
+    private @Nullable Path folder;
+
+    @Option(
+            names = "--connect",
+            paramLabel = "HOST:PORT",
+            order = 1,
+            description = "Somebody who is in the network; may be repeated.")
+    private List<String> connect = new ArrayList<>();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "ADDRESS:PORT",
+            order = 2,
+            description = "Where others connect. Default: " + LISTEN + ", or any port if it is taken.")
+    private @Nullable String listen;
+
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            order = 3,
+            description =
+                    "leaf, ultrapeer (relays for others), or servent (protocol 0.4). Default: leaf with --connect,"
+                            + " otherwise ultrapeer.")
+    private @Nullable Position position;
+
+    @Mixin
+    private final SharingOptions options = new SharingOptions();
+
+    public LiveGnutellaCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        options.check(this);
+        Position own = position != null ? position : connect.isEmpty() ? Position.ULTRAPEER : Position.LEAF;
+        if (own == Position.LEAF && connect.isEmpty()) {
+            throw usage("a leaf needs somebody who relays for it: name one with --connect");
+        }
+        Multiaddr wanted = SharingOptions.listen(this, listen == null ? LISTEN : listen);
+        List<Endpoint> first = connect.stream()
+                .map(one -> SharingOptions.other(this, shell(), "--connect", one))
+                .toList();
+        Stop stop = new Stop();
+        shell().worlds().signalsTo(stop);
+        try (World world = shell().worlds().open(console::note)) {
+            SharingSession session = new SharingSession(shell(), console, stop, world, options);
+            Optional<SharedFiles> shared = session.share(folder, SharedFiles::new);
+            try (Live live = new Live(session.results(), session.findings(), first)) {
+                live.open(world, own, wanted, shared);
+                return session.run(live, shared.isPresent());
+            } finally {
+                shared.ifPresent(SharedFiles::close);
+            }
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The member, and what it tells. */
+    private final class Live implements Network, GnutellaMember.Watch, AutoCloseable {
+        private final Results results;
+        private final Findings findings;
+        private final List<Endpoint> first;
+        private final List<Endpoint> unreachable = new ArrayList<>();
+        private volatile @Nullable GnutellaMember member;
+
+        Live(Results results, Findings findings, List<Endpoint> first) {
+            this.results = results;
+            this.findings = findings;
+            this.first = first;
+        }
+
+        void open(World world, Position own, Multiaddr wanted, Optional<SharedFiles> shared) {
+            GnutellaMember made;
+            try {
+                made = member(world, own, wanted, shared);
+            } catch (PeerException taken) {
+                if (listen != null) {
+                    throw taken;
+                }
+                made = member(world, own, SharingOptions.listen(LiveGnutellaCommand.this, ANYWHERE), shared);
+            }
+            member = made;
+            Endpoint at = made.address();
+            int files = shared.map(SharedFiles::files).orElse(0);
+            results.tell(
+                    () -> JsonLine.event("listening")
+                            .with("address", at.toString())
+                            .with("role", own.toString())
+                            .with("files", files),
+                    () -> "listening at " + at + " as " + own + ", sharing "
+                            + (files == 1 ? "1 file" : files + " files"));
+            shared.ifPresent(SharedFiles::digesting);
+            made.join();
+        }
+
+        private GnutellaMember member(World world, Position own, Multiaddr at, Optional<SharedFiles> shared) {
+            return new GnutellaMember(
+                    world,
+                    new GnutellaMember.Plan(own, at, first, options.firewalled, options.nearby),
+                    shared,
+                    new SplittableRandom(new SecureRandom().nextLong()),
+                    this);
+        }
+
+        private GnutellaMember up() {
+            GnutellaMember made = member;
+            if (made == null) {
+                throw new IllegalStateException("asked before it was up");
+            }
+            return made;
+        }
+
+        @Override
+        public boolean isUp() {
+            return !up().neighbours().isEmpty();
+        }
+
+        @Override
+        public void search(String words) {
+            up().search(words);
+        }
+
+        @Override
+        public Downloads.Protocol protocol() {
+            return Downloads::gnutella;
+        }
+
+        @Override
+        public List<String> peers() {
+            return up().neighbours().stream().map(LiveGnutellaCommand::text).toList();
+        }
+
+        @Override
+        public void found(FoundFile file) {
+            findings.add(file);
+        }
+
+        @Override
+        public void met(GnutellaMember.Neighbour neighbour) {
+            if (results.json()) {
+                results.tell(
+                        () -> JsonLine.event("neighbour")
+                                .with("address", neighbour.address().toString())
+                                .with("role", neighbour.position().toString())
+                                .with("program", neighbour.program()),
+                        () -> "");
+            } else {
+                results.note("connected: " + text(neighbour));
+            }
+        }
+
+        @Override
+        public void lost(GnutellaMember.Neighbour neighbour) {
+            results.note("gone: " + neighbour.address());
+        }
+
+        @Override
+        public void refused(Endpoint other, String why) {
+            synchronized (unreachable) {
+                if (!first.contains(other) || unreachable.contains(other)) {
+                    return;
+                }
+                unreachable.add(other);
+            }
+            results.note(other + " does not take us: " + TerminalText.inline(why) + "; it is tried again and again");
+        }
+
+        @Override
+        public void close() {
+            GnutellaMember made = member;
+            if (made != null) {
+                made.close();
+            }
+        }
+    }
+
+    private static String text(GnutellaMember.Neighbour neighbour) {
+        return neighbour.address() + ", " + neighbour.position()
+                + (neighbour.program().isEmpty() ? "" : ", " + TerminalText.inline(neighbour.program()));
+    }
+}

@@ -1,0 +1,220 @@
+package dev.starling.cli.sharing;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.programs.Traffic;
+import dev.starling.programs.napster.NapsterHub;
+import dev.starling.programs.napster.NapsterMember;
+import dev.starling.programs.napster.NapsterPeer;
+import dev.starling.programs.transfer.Downloads;
+import dev.starling.programs.transfer.FoundFile;
+import dev.starling.programs.transfer.SharedFiles;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling napster}. */
+@Command(
+        header = "Share a folder, search and fetch by Napster, or be its server.",
+        description = {
+            "The server knows who has what; files go from one user to another. Stays until Ctrl-C. Type search WORDS, get N, peers or quit.",
+            "",
+            "With --json {\"event\":\"listening\",\"address\"} for a server, {\"event\":\"joined\",\"server\",\"nick\",\"files\"},"
+                    + " {\"event\":\"found\",\"number\",\"name\",\"bytes\",\"owner\"}, {\"event\":\"received\",\"path\",\"bytes\",\"checked\"}."
+        },
+        footer = {
+            "  starling napster --serve",
+            "  starling napster music/ --server 192.0.2.7:8888 --nick anna",
+            "  starling napster --server 192.0.2.7:8888 --search moonlight --get"
+        })
+public final class LiveNapsterCommand extends CliCommand {
+    private static final String SERVER = "0.0.0.0:8888";
+    private static final String ANYWHERE = "0.0.0.0:0";
+    private static final int NICK_CHARS = 64;
+
+    @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Its files are found, and given to whoever asks.")
+    private @Nullable Path folder;
+
+    @Option(names = "--server", paramLabel = "HOST:PORT", order = 1, description = "The server to join.")
+    private @Nullable String server;
+
+    @Option(names = "--serve", order = 2, description = "Be a server.")
+    private boolean serve;
+
+    @Option(
+            names = "--nick",
+            paramLabel = "NAME",
+            order = 3,
+            description = "What others call you. Default: starling and a number.")
+    private @Nullable String nick;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "ADDRESS:PORT",
+            order = 4,
+            description = "Where others connect. Default: any port; for a server " + SERVER + ".")
+    private @Nullable String listen;
+
+    @Mixin
+    private final SharingOptions options = new SharingOptions();
+
+    public LiveNapsterCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        options.check(this);
+        if (serve == (server != null)) {
+            throw usage("say --server HOST:PORT to join one, or --serve to be one");
+        }
+        if (serve && (folder != null || nick != null || options.search != null || options.firewalled)) {
+            throw usage("a server shares and searches nothing: join it by another  starling napster --server");
+        }
+        if (nick != null && (nick.length() > NICK_CHARS || !nick.matches("[A-Za-z0-9_\\[\\]{}@^!$-]+"))) {
+            throw usage("--nick has 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
+        }
+        Stop stop = new Stop();
+        shell().worlds().signalsTo(stop);
+        try (World world = shell().worlds().open(console::note)) {
+            return server == null ? serve(world, stop, console) : join(server, world, stop, console);
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int serve(World world, Stop stop, Console console) {
+        Multiaddr at = SharingOptions.listen(this, listen == null ? SERVER : listen);
+        try (NapsterHub hub = new NapsterHub(world, at, random(), new Traffic())) {
+            String address = hub.address().toString();
+            console.result(() -> JsonLine.event("listening").with("address", address), () -> "listening at " + address);
+            stop.await();
+            throw new IllegalStateException("a stop is thrown");
+        }
+    }
+
+    private static SplittableRandom random() {
+        return new SplittableRandom(new SecureRandom().nextLong());
+    }
+
+    private int join(String at, World world, Stop stop, Console console) {
+        Endpoint to = SharingOptions.other(this, shell(), "--server", at);
+        String name = nick == null ? "starling" + (1000 + new SecureRandom().nextInt(9000)) : nick;
+        Multiaddr own = SharingOptions.listen(this, listen == null ? ANYWHERE : listen);
+        SharingSession session = new SharingSession(shell(), console, stop, world, options);
+        Optional<SharedFiles> shared = session.share(folder, SharedFiles::napster);
+        Live live = new Live(session.results(), session.findings(), to, name);
+        List<String> unsaid = new ArrayList<>();
+        try (NapsterMember member = new NapsterMember(
+                world,
+                new NapsterPeer.Self(name, own, options.firewalled, options.nearby),
+                to,
+                shared,
+                unsaid::add,
+                random(),
+                live)) {
+            session.notShared(unsaid);
+            live.begin(member);
+            return session.run(live, shared.isPresent());
+        } finally {
+            shared.ifPresent(SharedFiles::close);
+        }
+    }
+
+    /** The member, and what it tells. */
+    private static final class Live implements Network, NapsterMember.Watch {
+        private final Results results;
+        private final Findings findings;
+        private final Endpoint server;
+        private final String nick;
+        private volatile @Nullable NapsterMember member;
+
+        Live(Results results, Findings findings, Endpoint server, String nick) {
+            this.results = results;
+            this.findings = findings;
+            this.server = server;
+            this.nick = nick;
+        }
+
+        void begin(NapsterMember made) {
+            member = made;
+            made.join();
+        }
+
+        private NapsterMember up() {
+            NapsterMember made = member;
+            if (made == null) {
+                throw new IllegalStateException("asked before it was up");
+            }
+            return made;
+        }
+
+        @Override
+        public boolean isUp() {
+            return up().isLoggedIn();
+        }
+
+        @Override
+        public void search(String words) {
+            up().search(words);
+        }
+
+        @Override
+        public Downloads.Protocol protocol() {
+            return up().protocol();
+        }
+
+        @Override
+        public List<String> peers() {
+            return up().isLoggedIn() ? List.of("the server " + server) : List.of();
+        }
+
+        @Override
+        public void found(FoundFile file) {
+            findings.add(file);
+        }
+
+        @Override
+        public void searched() {
+            findings.end();
+        }
+
+        @Override
+        public void joined(int files) {
+            results.tell(
+                    () -> JsonLine.event("joined")
+                            .with("server", server.toString())
+                            .with("nick", nick)
+                            .with("files", files),
+                    () -> "joined " + server + " as " + nick + ", sharing "
+                            + (files == 1 ? "1 file" : files + " files"));
+        }
+
+        @Override
+        public void alone(String why) {
+            results.note("the server " + server + " is not there: " + why + "; it is tried again and again");
+        }
+
+        @Override
+        public void refused(String why) {
+            results.stop().because(new CommandFailed("the server does not let us in: " + TerminalText.inline(why)));
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package dev.starling.cli.sharing;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Output;
+import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.Stop;
+import java.util.function.Supplier;
+
+/**
+ * What the threads of the network print. Where nobody reads it any more the command ends, and no connection breaks.
+ */
+record Results(Console console, Stop stop) {
+    Paint paint() {
+        return console.paint();
+    }
+
+    boolean json() {
+        return console.json();
+    }
+
+    void tell(Supplier<JsonLine> line, Supplier<String> text) {
+        try {
+            console.result(line, text);
+        } catch (Output.Closed | CommandFailed e) {
+            stop.because(e);
+        }
+    }
+
+    void note(String sentence) {
+        console.note(sentence);
+    }
+}

@@ -1,0 +1,281 @@
+package dev.starling.cli.sharing;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.Waiting;
+import dev.starling.cli.send.TransferLine;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.programs.transfer.Downloads;
+import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FoundFile;
+import dev.starling.programs.transfer.SharedFiles;
+import dev.starling.text.Texts;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One command's part in a network: what is typed, searched and fetched. */
+final class SharingSession {
+    private static final String HELP = """
+            search WORDS   files with these words in their names
+            get N          fetch what was found under this number
+            peers          who is connected
+            quit, Ctrl-C   the end""";
+
+    private static final int NAMED_MAX = 20;
+    private static final Duration LONG = Duration.ofDays(3650);
+    private static final Duration QUIET = Duration.ofSeconds(2);
+    private static final Duration ANSWERS = Duration.ofSeconds(10);
+    private static final Duration COMPANY = Duration.ofSeconds(15);
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    private final Shell shell;
+    private final Console console;
+    private final Stop stop;
+    private final World world;
+    private final SharingOptions options;
+    private final Results results;
+    private final Findings findings;
+    private boolean failed;
+
+    SharingSession(Shell shell, Console console, Stop stop, World world, SharingOptions options) {
+        this.shell = shell;
+        this.console = console;
+        this.stop = stop;
+        this.world = world;
+        this.options = options;
+        results = new Results(console, stop);
+        findings = new Findings(results, world);
+    }
+
+    Findings findings() {
+        return findings;
+    }
+
+    Results results() {
+        return results;
+    }
+
+    /** How the files of a folder are shared in a network. */
+    interface Sharing {
+        SharedFiles of(World world, Contents contents, Consumer<String> given);
+    }
+
+    /** What is given to others: the files of a folder, or nothing. */
+    Optional<SharedFiles> share(@Nullable Path folder, Sharing sharing) {
+        if (folder == null) {
+            return Optional.empty();
+        }
+        try {
+            FileDoor.Given given = shell.worlds().files().share(folder);
+            SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
+            notShared(Stream.concat(given.leftOut().stream(), files.leftOut().stream())
+                    .toList());
+            return Optional.of(files);
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** What has names in it that others may have chosen. */
+    private void noteLine(String text) {
+        console.note(TerminalText.inline(text));
+    }
+
+    /** Names some of what is left out, and counts the others. */
+    void notShared(List<String> leftOut) {
+        leftOut.stream().limit(NAMED_MAX).forEach(one -> noteLine("not shared: " + one));
+        if (leftOut.size() > NAMED_MAX) {
+            console.note("not shared: " + (leftOut.size() - NAMED_MAX) + " more");
+        }
+    }
+
+    /** Does what the options say, or what is typed, until that is all. */
+    int run(Network network, boolean shares) {
+        String words = options.search;
+        if (words != null) {
+            return once(network, words);
+        }
+        Thread.ofVirtual().name("what is typed").start(() -> read(network, shares));
+        try {
+            stop.await();
+            return ExitCode.DONE;
+        } catch (Stop.Stopped stopped) {
+            if (stopped.exitCode() == ExitCode.DONE && failed) {
+                return ExitCode.FAILED;
+            }
+            throw stopped;
+        }
+    }
+
+    private int once(Network network, String words) {
+        if (!search(network, words)) {
+            throw new CommandFailed(
+                    network.isUp()
+                            ? "nobody has answered with \"" + words + "\" within 10 s"
+                            : "nobody is there to ask");
+        }
+        if (options.get) {
+            fetch(network, findings.get(1).orElseThrow());
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Whether anything was found. */
+    private boolean search(Network network, String words) {
+        boolean up = Waiting.of(world, stop, "company", () -> {
+            Duration until = world.elapsed().plus(COMPANY);
+            while (!network.isUp() && world.elapsed().compareTo(until) < 0) {
+                world.sleep(TICK);
+            }
+            return network.isUp();
+        });
+        if (!up) {
+            return false;
+        }
+        findings.begin();
+        try {
+            network.search(words);
+        } catch (IllegalArgumentException unsayable) {
+            throw new CommandFailed("cannot search for that: " + unsayable.getMessage());
+        }
+        return Waiting.of(world, stop, "answers", () -> findings.settled(options.get ? Duration.ZERO : QUIET, ANSWERS));
+    }
+
+    private void read(Network network, boolean shares) {
+        Lines input = new Lines(shell.in());
+        boolean any = false;
+        try {
+            for (Lines.Line line = input.next(); line != null; line = input.next()) {
+                String text = Texts.stripped(line.text());
+                if (line.problem() != Lines.Problem.NONE) {
+                    console.note(line.problem().text);
+                } else if (!text.isEmpty()) {
+                    any = true;
+                    tryTo(network, text);
+                }
+            }
+        } catch (Stop.Stopped over) {
+            return;
+        } catch (IOException e) {
+            console.note("cannot read stdin any more: " + Problems.text(e));
+        } catch (RuntimeException e) {
+            stop.because(e);
+        }
+        if (any && !shares) {
+            stop.with(ExitCode.DONE);
+        }
+    }
+
+    private void tryTo(Network network, String line) {
+        try {
+            obey(network, line);
+        } catch (CommandFailed e) {
+            failed = true;
+            console.note(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void obey(Network network, String line) {
+        String[] words = line.split("\\s+", 2);
+        switch (words[0]) {
+            case "quit", "exit" -> stop.with(ExitCode.DONE);
+            case "help" -> console.note("what can be asked:\n" + HELP);
+            case "peers" -> {
+                List<String> peers = network.peers();
+                console.note(peers.isEmpty() ? "nobody is connected" : String.join("\n", peers));
+            }
+            case "search" -> {
+                if (words.length < 2) {
+                    console.note("search for what? Say words of a file's name");
+                } else if (!search(network, words[1])) {
+                    throw new CommandFailed(network.isUp() ? "nobody has answered" : "nobody is there to ask");
+                }
+            }
+            case "get" -> get(network, words.length < 2 ? "" : words[1]);
+            default -> console.note("there is no command \"" + words[0] + "\"; there are search, get, peers and quit");
+        }
+    }
+
+    private void get(Network network, String number) {
+        Optional<FoundFile> found =
+                number.matches("[0-9]{1,6}") ? findings.get(Integer.parseInt(number)) : Optional.empty();
+        fetch(
+                network,
+                found.orElseThrow(() ->
+                        new CommandFailed("get takes the number of something that was found, not \"" + number + "\"")));
+    }
+
+    private void fetch(Network network, FoundFile found) {
+        try {
+            Listing listing = Listing.file(found.name(), found.bytes(), 0, 0);
+            FileDoor.Place to = place(found, listing);
+            Downloads.Wanted wanted = new Downloads.Wanted(0, found.name(), found.bytes());
+            try (FileFetch fetch = FileFetch.begin(
+                            world,
+                            new FileFetch.Plan(wanted, listing.pieceBytes(), found.sha1(), network.protocol()),
+                            to.store().part(listing),
+                            findings.sources(found));
+                    TransferLine _ = TransferLine.begin(shell, console.json(), fetch::progress)) {
+                if (fetch.kept() > 0) {
+                    console.note("goes on: " + ByteSize.text((double) fetch.kept()) + " are there already");
+                }
+                String where = Waiting.of(
+                        world,
+                        stop,
+                        found.name(),
+                        () -> fetch.complete().await(LONG).orElseThrow());
+                console.result(
+                        () -> JsonLine.event("received")
+                                .with("path", where)
+                                .with("bytes", found.bytes())
+                                .with("checked", found.sha1().isPresent()),
+                        () -> "saved: " + TerminalText.inline(where));
+                if (found.sha1().isEmpty()) {
+                    console.note("nobody has told its digest, so that nothing but its length was checked");
+                }
+            }
+        } catch (PeerException e) {
+            throw new CommandFailed(TerminalText.inline(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private FileDoor.Place place(FoundFile found, Listing listing) {
+        FileDoor door = shell.worlds().files();
+        Path output = options.output == null ? Path.of("") : options.output;
+        boolean named = options.output != null && !Files.isDirectory(output);
+        FileDoor.Place to = named ? door.place(output) : door.place(output, found.name());
+        while (to.exists() || to.inTheWay(listing)) {
+            if (named) {
+                throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")
+                        + " exists, and is not replaced: name another with --output");
+            }
+            to = to.beside();
+        }
+        OptionalLong free = to.store().free();
+        if (free.isPresent() && free.getAsLong() < found.bytes()) {
+            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) found.bytes()) + ", and "
+                    + ByteSize.text((double) free.getAsLong()) + " are free there");
+        }
+        return to;
+    }
+}

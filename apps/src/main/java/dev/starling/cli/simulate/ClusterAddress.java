@@ -1,0 +1,35 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.address.UdpAddress;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Where a member of a cluster listens: HOST:PORT. Names are resolved when the address is used. */
+record ClusterAddress(UdpAddress address) {
+    private static final Pattern HOST_PORT = Pattern.compile("[^/]+:[0-9]+");
+
+    /** For picocli. */
+    static final class Converter implements ITypeConverter<ClusterAddress> {
+        Converter() {}
+
+        @Override
+        public ClusterAddress convert(String text) {
+            try {
+                if (HOST_PORT.matcher(text).matches()) {
+                    return new ClusterAddress(UdpAddress.parse(text));
+                }
+            } catch (PeerException malformed) {
+                // Said below: that other commands take more is of no use here.
+            }
+            throw new TypeConversionException("\"" + text + "\" is not HOST:PORT, such as 192.0.2.7:5701");
+        }
+    }
+
+    Endpoint endpoint(Worlds worlds) {
+        return address.endpoint(worlds);
+    }
+}

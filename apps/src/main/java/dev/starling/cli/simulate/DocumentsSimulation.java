@@ -1,0 +1,101 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.DocumentsExperiment;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling simulate documents}. */
+@Command(
+        header = "Peers edit one document while some crash and the network falls apart; all end equal.",
+        description =
+                "For a minute somebody writes now and then; the network is two halves from the tenth second on, and crashed"
+                        + " peers come back in the 40th. Prints equal, missing, contradictions, togetherSeconds,"
+                        + " documentBytes, events, cpuSeconds. The exit code is 1 where not all end equal or a word is"
+                        + " missing.",
+        footer = "  starling simulate documents --peers 1000 --edits 200 --loss 0.01 --seed 1")
+final class DocumentsSimulation extends Simulation {
+    @Option(names = "--edits", paramLabel = "N", description = "Edits in all. Default: ${DEFAULT-VALUE}.")
+    private int edits = 200;
+
+    @Option(
+            names = "--loss",
+            paramLabel = "SHARE",
+            converter = Share.class,
+            description = "Packets that get lost. Default: ${DEFAULT-VALUE}.")
+    private double loss = 0.01;
+
+    @Option(
+            names = "--crashing",
+            paramLabel = "SHARE",
+            converter = Share.class,
+            description = "Peers that crash and come back. Default: ${DEFAULT-VALUE}.")
+    private double crashing = 0.1;
+
+    @Option(
+            names = "--apart",
+            paramLabel = "TIME",
+            converter = Durations.class,
+            description = "How long the two halves do not reach each other. Default: 20s.")
+    private Duration apart = Duration.ofSeconds(20);
+
+    DocumentsSimulation(Shell shell) {
+        super(shell, 50, 3);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        DocumentsExperiment.Settings settings =
+                new DocumentsExperiment.Settings(peers(), edits, loss, crashing, (int) apart.toSeconds());
+        boolean right = true;
+        for (int i = 0; i < runs; i++) {
+            DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress);
+            progress.clear();
+            tell(console, run);
+            right &= run.isRight();
+        }
+        return right;
+    }
+
+    private static void tell(Console console, DocumentsExperiment.Run run) {
+        Supplier<JsonLine> line = () -> JsonLine.event("run")
+                .with("seed", run.seed())
+                .with("peers", run.peers())
+                .with("equal", run.equal())
+                .with("edits", run.edits())
+                .with("missing", run.missing())
+                .with("contradictions", run.contradictions())
+                .with("crashed", run.crashed())
+                .with("togetherSeconds", run.togetherSeconds())
+                .with("documentBytes", run.documentBytes())
+                .with("events", run.events())
+                .with("cpuSeconds", run.cpuSeconds())
+                .with("traceHash", run.traceHash());
+        console.result(
+                line,
+                () -> String.format(
+                        Locale.ROOT,
+                        "seed %d: %,d of %,d peers have the same %d s after the last of %,d edits, %,d crashed meanwhile; %,d"
+                                + " words missing, %,d contradictions; %,d bytes, %,d events, %.1f s CPU; trace %s",
+                        run.seed(),
+                        run.equal(),
+                        run.peers(),
+                        run.togetherSeconds(),
+                        run.edits(),
+                        run.crashed(),
+                        run.missing(),
+                        run.contradictions(),
+                        run.documentBytes(),
+                        run.events(),
+                        run.cpuSeconds(),
+                        run.traceHash()));
+    }
+}

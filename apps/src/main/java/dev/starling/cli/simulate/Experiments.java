@@ -1,0 +1,38 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.lab.Experiment;
+import dev.starling.testbed.lab.Laboratory;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Experiments by the words that stand for them where another machine is to run them. */
+final class Experiments {
+    private static final int KEPT = 256;
+
+    private final Shell shell;
+    private final Map<List<String>, Experiment> made = new ConcurrentHashMap<>();
+
+    Experiments(Shell shell) {
+        this.shell = shell;
+    }
+
+    /**
+     * The experiment.
+     *
+     * @throws IllegalArgumentException where there is none
+     */
+    Experiment of(List<String> words) {
+        if (made.size() > KEPT) {
+            made.clear();
+        }
+        return made.computeIfAbsent(words, this::make);
+    }
+
+    private Experiment make(List<String> words) {
+        return words.getFirst().equals(SimulateCommand.NAME)
+                ? SimulateCommand.part(shell, words.subList(1, words.size())).experiment()
+                : Laboratory.experiment(words);
+    }
+}

@@ -1,0 +1,200 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.BuildInfo;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.lab.Crew;
+import dev.starling.testbed.lab.Outcome;
+import dev.starling.testbed.lab.Sweep;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What pods have printed, read back: a hand that has done all runs already. */
+final class GatheredShares implements Crew.Hand {
+    /** A run. */
+    private record Key(List<String> words, long seed) {}
+
+    /** Whose runs these are; all files have to say the same. */
+    private record Head(String starling, int pods, List<String> command) {}
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private final Map<Key, Outcome> outcomes = new HashMap<>();
+    private @Nullable Head head;
+    private int others;
+
+    private GatheredShares() {}
+
+    /**
+     * Reads files, the files of folders, and with {@code -} what is typed.
+     *
+     * @throws CommandFailed where they cannot be read, or are not of one Job
+     */
+    static GatheredShares read(Shell shell, Console console, List<String> places) {
+        GatheredShares all = new GatheredShares();
+        for (String place : places) {
+            try {
+                if (place.equals("-")) {
+                    all.read(shell.in());
+                    continue;
+                }
+                for (Path file : files(Path.of(place))) {
+                    try (InputStream in = Files.newInputStream(file)) {
+                        all.read(in);
+                    }
+                }
+            } catch (IOException e) {
+                throw new CommandFailed("cannot read " + place + ": " + Problems.text(e));
+            }
+        }
+        if (all.others > 0) {
+            console.note(all.others + (all.others == 1 ? " line is" : " lines are") + " not from 'starling lab share'");
+        }
+        return all;
+    }
+
+    private static List<Path> files(Path place) throws IOException {
+        if (!Files.isDirectory(place)) {
+            return List.of(place);
+        }
+        try (Stream<Path> files = Files.list(place)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private void read(InputStream in) throws IOException {
+        Lines lines = new Lines(in);
+        for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
+            try {
+                JsonNode node =
+                        line.problem() == Lines.Problem.NONE && line.text().startsWith("{")
+                                ? JSON.readTree(line.text())
+                                : JSON.createObjectNode();
+                switch (node.path("event").asString("")) {
+                    case "share" -> head(node);
+                    case "outcome" -> outcome(node);
+                    default -> others++;
+                }
+            } catch (JacksonException | NumberFormatException cutOff) {
+                others++;
+            }
+        }
+    }
+
+    private void head(JsonNode node) {
+        Head next =
+                new Head(node.path("starling").asString(""), node.path("pods").asInt(0), strings(node.path("command")));
+        if (next.pods() < 1 || next.command().isEmpty()) {
+            others++;
+            return;
+        }
+        if (head != null && !head.equals(next)) {
+            throw new CommandFailed("these are of different Jobs: " + String.join(" ", head.command()) + " in "
+                    + head.pods()
+                    + " pods of " + head.starling() + ", and " + String.join(" ", next.command()) + " in " + next.pods()
+                    + " pods of " + next.starling());
+        }
+        head = next;
+    }
+
+    private void outcome(JsonNode node) {
+        Outcome outcome = new Outcome(node.path("seed").asLong());
+        for (Map.Entry<String, JsonNode> value : node.path("values").properties()) {
+            String text = value.getValue().asString("");
+            if (text.startsWith("[")) {
+                outcome.with(value.getKey(), row(text.substring(1, text.length() - 1)));
+            } else {
+                outcome.with(value.getKey(), Double.parseDouble(text));
+            }
+        }
+        List<String> words = strings(node.path("of"));
+        Outcome earlier = outcomes.put(new Key(words, outcome.seed()), outcome);
+        // A pod that was started again tells what the first one told.
+        if (earlier != null && !earlier.equals(outcome)) {
+            throw new CommandFailed("two pods give different numbers for " + String.join(" ", words) + ", seed "
+                    + outcome.seed() + ": run all on machines of one kind");
+        }
+    }
+
+    private static double[] row(String numbers) {
+        return numbers.isEmpty()
+                ? new double[0]
+                : Stream.of(numbers.split(", "))
+                        .mapToDouble(Double::parseDouble)
+                        .toArray();
+    }
+
+    private static List<String> strings(JsonNode array) {
+        List<String> all = new ArrayList<>();
+        array.forEach(one -> all.add(one.asString("")));
+        return List.copyOf(all);
+    }
+
+    /**
+     * The command whose runs these are.
+     *
+     * @throws CommandFailed where there is none, or it was another version's
+     */
+    List<String> command() {
+        if (head == null) {
+            throw new CommandFailed("there is no line of 'starling lab share' in these files");
+        }
+        String version = BuildInfo.load().name();
+        if (!head.starling().equals(version)) {
+            throw new CommandFailed("these are numbers of Starling " + head.starling() + ", and this is " + version
+                    + "; put them together with the same");
+        }
+        return head.command();
+    }
+
+    /**
+     * Looks whether all runs are there.
+     *
+     * @throws CommandFailed naming the pods that have not told all of theirs
+     */
+    void check(List<Sweep> sweeps) {
+        PodShares shares = new PodShares(command(), sweeps, head == null ? 1 : head.pods());
+        Map<Integer, Integer> missing = new TreeMap<>();
+        int place = 0;
+        for (Sweep sweep : sweeps) {
+            for (long seed : sweep.seeds()) {
+                if (!outcomes.containsKey(new Key(sweep.words(), seed))) {
+                    missing.merge(shares.podOf(place), 1, Integer::sum);
+                }
+                place++;
+            }
+        }
+        if (!missing.isEmpty()) {
+            int pod = missing.keySet().iterator().next();
+            throw new CommandFailed("of " + place + " runs "
+                    + missing.values().stream().mapToInt(n -> n).sum()
+                    + " are missing, of the pods " + missing.keySet() + "; add their logs, or do such a share here:"
+                    + " JOB_COMPLETION_INDEX=" + pod + " starling lab share --pods " + shares.pods() + " -- "
+                    + String.join(" ", shares.command()));
+        }
+    }
+
+    @Override
+    public Outcome run(Sweep sweep, long seed) {
+        Outcome outcome = outcomes.get(new Key(sweep.words(), seed));
+        if (outcome == null) {
+            throw new IllegalStateException("not checked before: " + sweep.words() + ", seed " + seed);
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,45 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.BuildInfo;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cluster.ClusterMember;
+import dev.starling.cluster.Lender;
+import dev.starling.core.Endpoint;
+import dev.starling.testbed.lab.Crew;
+import java.util.List;
+
+/** {@code starling lab member}: this machine does the runs of others. */
+final class LabMember {
+    private LabMember() {}
+
+    /** Stays until it is stopped. */
+    static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
+        Stop stop = new Stop();
+        shell.worlds().signalsTo(stop);
+        Lender lender = new Lender(BuildInfo.load().name(), threads, new Experiments(shell)::of);
+        try (ClusterMember member = ClusterMember.start(listen, others, lender)) {
+            String address = member.address();
+            console.result(
+                    () -> JsonLine.event("listening")
+                            .with("address", address)
+                            .with("threads", threads)
+                            .with("members", member.members()),
+                    () -> "lends " + threads + (threads == 1 ? " thread" : " threads") + " at " + address
+                            + (others.isEmpty() ? "" : ", one of " + member.members() + " members")
+                            + "\nelsewhere: starling lab run all --cluster " + address);
+            if (!listen.ip().isLoopback()) {
+                console.note("whoever reaches " + address
+                        + " can use this machine, without a password: let only machines" + " there that you trust");
+            }
+            stop.await();
+        } catch (Crew.Refused e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        } catch (NoClassDefFoundError e) {
+            throw Machines.withoutHazelcast(e);
+        }
+    }
+}

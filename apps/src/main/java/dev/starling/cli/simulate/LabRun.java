@@ -1,0 +1,172 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.testbed.lab.Catalogue;
+import dev.starling.testbed.lab.Claim;
+import dev.starling.testbed.lab.Crew;
+import dev.starling.testbed.lab.Finding;
+import dev.starling.testbed.lab.LabReport;
+import dev.starling.testbed.lab.LabStore;
+import dev.starling.testbed.lab.Laboratory;
+import dev.starling.testbed.lab.Summary;
+import dev.starling.testbed.lab.Sweep;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code starling lab run}.
+ *
+ * @param claim the one to be tried; null for all
+ * @param out where those of all are kept
+ * @param fresh whether what lies there already is tried again
+ */
+record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
+    static final String ALL = "all";
+
+    /**
+     * By a claim's name, or all.
+     *
+     * @throws IllegalArgumentException where there is no such claim
+     */
+    static LabRun of(String name, Path out, boolean fresh) {
+        if (name.equals(ALL)) {
+            return new LabRun(null, out, fresh);
+        }
+        return new LabRun(
+                Catalogue.find(name)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "there is no claim \"" + name + "\"; see starling lab list")),
+                out,
+                fresh);
+    }
+
+    @Override
+    public List<Sweep> sweeps() {
+        return (claim == null ? Catalogue.CLAIMS : List.of(claim))
+                .stream().flatMap(one -> Laboratory.sweeps(one).stream()).toList();
+    }
+
+    @Override
+    public boolean tell(Console console, Progress progress, Crew crew) {
+        if (claim != null) {
+            Finding finding = Laboratory.begin(claim, crew).finding(progress);
+            progress.clear();
+            tell(console, finding, false);
+            return true;
+        }
+        try {
+            all(console, progress, crew);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot keep findings in " + out + ": " + Problems.text(e));
+        }
+        return true;
+    }
+
+    private void all(Console console, Progress progress, Crew crew) throws IOException {
+        LabStore store = new LabStore(out);
+        Map<String, Finding> earlier = new HashMap<>();
+        Map<String, Laboratory.Trial> trials = new HashMap<>();
+        int left = 0;
+        for (Claim one : Catalogue.CLAIMS) {
+            Optional<Finding> kept = fresh ? Optional.empty() : store.read(one);
+            if (kept.isPresent()) {
+                earlier.put(one.name(), kept.get());
+            } else {
+                // All at once, so that nobody waits while the last run of a claim goes on.
+                trials.put(one.name(), Laboratory.begin(one, crew));
+                left += one.points().size();
+            }
+        }
+        List<Finding> findings = new ArrayList<>();
+        long began = System.nanoTime();
+        int done = 0;
+        for (Claim one : Catalogue.CLAIMS) {
+            Finding finding = earlier.get(one.name());
+            if (finding == null) {
+                long seconds = done == 0 ? -1 : (System.nanoTime() - began) / 1_000_000_000 * left / done;
+                String time = seconds < 0 ? "" : ", about " + seconds + " s left";
+                finding = Objects.requireNonNull(trials.get(one.name()))
+                        .finding((step, at, of) -> progress.at(step + time, at, of));
+                store.write(finding);
+                done += one.points().size();
+                left -= one.points().size();
+            }
+            findings.add(finding);
+            progress.clear();
+            tell(console, finding, earlier.containsKey(one.name()));
+        }
+        store.report(findings);
+        store.keep(
+                "findings.jsonl",
+                findings.stream().map(finding -> json(finding).end() + "\n").collect(Collectors.joining()));
+        summary(console, findings);
+    }
+
+    private static void tell(Console console, Finding finding, boolean earlier) {
+        console.result(() -> json(finding), () -> {
+            StringBuilder text = new StringBuilder(finding.claim().name() + ": " + LabReport.verdict(finding)
+                    + (earlier ? " (found earlier)" : String.format(Locale.ROOT, " (%.1f s)", finding.seconds())));
+            for (int i = 0; i < finding.measured().size(); i++) {
+                Claim.Point point = finding.claim().points().get(i);
+                Summary.Spread spread = finding.measured().get(i);
+                text.append(String.format(
+                        Locale.ROOT,
+                        "%n  %-20s %s claimed %.5g, measured %.5g (sd %.2g)",
+                        point.label(),
+                        point.number(),
+                        point.claimed(),
+                        spread.mean(),
+                        spread.sd()));
+            }
+            String note = finding.claim().note();
+            return note == null ? text.toString() : text + "\n  " + note;
+        });
+    }
+
+    private static JsonLine json(Finding finding) {
+        return JsonLine.event("finding")
+                .with("claim", finding.claim().name())
+                .with("verdict", finding.verdict().toString())
+                .with("worst", finding.worst())
+                .within("points", points -> {
+                    for (int i = 0; i < finding.measured().size(); i++) {
+                        Claim.Point point = finding.claim().points().get(i);
+                        Summary.Spread spread = finding.measured().get(i);
+                        points.within(
+                                point.label(),
+                                fields -> fields.with("number", point.number())
+                                        .with("claimed", point.claimed())
+                                        .with("within", point.within())
+                                        .with("measured", spread.mean())
+                                        .with("sd", spread.sd())
+                                        .with("runs", point.runs()));
+                    }
+                });
+    }
+
+    private void summary(Console console, List<Finding> findings) {
+        JsonLine line = JsonLine.event("summary").with("claims", findings.size());
+        StringBuilder text = new StringBuilder(findings.size() + " claims:");
+        for (Claim.Verdict verdict : Claim.Verdict.values()) {
+            long count = findings.stream().filter(f -> f.verdict() == verdict).count();
+            line.with(verdict.toString(), count);
+            text.append(" ").append(count).append(" ").append(verdict).append(",");
+        }
+        String report = out.resolve("report.html").toString();
+        console.result(() -> line.with("report", report), () -> text + " see " + TerminalText.block(report));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.BuildInfo;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cluster.Cluster;
+import dev.starling.core.Endpoint;
+import dev.starling.testbed.lab.Crew;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What does the runs of a command: threads here, and with {@code --cluster} those of other machines. Without it nothing of Hazelcast is loaded. */
+final class Machines implements AutoCloseable {
+    private final Crew crew;
+    private final @Nullable AutoCloseable cluster;
+
+    private Machines(Crew crew, @Nullable AutoCloseable cluster) {
+        this.crew = crew;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Gets them together.
+     *
+     * @param addresses of members; none for this machine alone
+     * @throws CommandFailed where no member answers, or one has another version
+     */
+    static Machines of(Shell shell, Console console, Progress progress, int threads, List<ClusterAddress> addresses) {
+        Crew crew = new Crew(threads);
+        if (addresses.isEmpty()) {
+            return new Machines(crew, null);
+        }
+        List<Endpoint> endpoints = addresses.stream()
+                .map(address -> address.endpoint(shell.worlds()))
+                .toList();
+        progress.at("joining the cluster", 0, 1);
+        try {
+            Cluster cluster = Cluster.join(endpoints, BuildInfo.load().name(), crew, note -> {
+                progress.clear();
+                console.note(note);
+            });
+            progress.clear();
+            console.note(sentence(cluster));
+            return new Machines(crew, cluster);
+        } catch (Crew.Refused e) {
+            crew.close();
+            progress.clear();
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        } catch (NoClassDefFoundError e) {
+            throw withoutHazelcast(e);
+        }
+    }
+
+    private static String sentence(Cluster cluster) {
+        int members = cluster.members();
+        int threads = cluster.threads();
+        return members
+                + (members == 1 ? " member lends " : " members lend ")
+                + threads
+                + (threads == 1 ? " thread" : " threads");
+    }
+
+    /** Whoever wants a smaller package may take that jar out of it. */
+    static CommandFailed withoutHazelcast(NoClassDefFoundError e) {
+        if (!String.valueOf(e.getMessage()).contains("com/hazelcast")) {
+            throw e;
+        }
+        return new CommandFailed(
+                "a cluster needs Hazelcast, which was taken out of this package: put its jar back into lib");
+    }
+
+    Crew crew() {
+        return crew;
+    }
+
+    @Override
+    public void close() {
+        crew.close();
+        if (cluster instanceof Cluster joined) {
+            joined.close();
+        }
+    }
+}

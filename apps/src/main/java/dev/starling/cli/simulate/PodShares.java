@@ -1,0 +1,68 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.BuildInfo;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.testbed.lab.Crew;
+import dev.starling.testbed.lab.Outcome;
+import dev.starling.testbed.lab.Sweep;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * A command's runs dealt out to pods like cards, so that each has some of every experiment.
+ *
+ * @param command whose runs these are
+ * @param sweeps all of them
+ */
+record PodShares(List<String> command, List<Sweep> sweeps, int pods) {
+    /** How many runs there are. */
+    int runs() {
+        return sweeps.stream().mapToInt(Sweep::runs).sum();
+    }
+
+    /** The pod that has a run, by the run's place among all. */
+    int podOf(int place) {
+        return place % pods;
+    }
+
+    /** Does one pod's runs, and prints each as a line of JSON with every bit of its numbers. */
+    void run(Console console, int pod, Crew crew) {
+        console.out()
+                .lineNow(JsonLine.event("share")
+                        .with("pod", pod)
+                        .with("pods", pods)
+                        .with("starling", BuildInfo.load().name())
+                        .with("command", command)
+                        .end());
+        List<Crew.Batch> batches = new ArrayList<>();
+        int before = 0;
+        for (Sweep sweep : sweeps) {
+            int first = before;
+            long[] mine = LongStream.of(sweep.seeds())
+                    .filter(seed -> podOf(first + (int) (seed - sweep.firstSeed())) == pod)
+                    .toArray();
+            batches.add(crew.ask(sweep, mine));
+            before += sweep.runs();
+        }
+        for (int i = 0; i < batches.size(); i++) {
+            List<String> words = sweeps.get(i).words();
+            batches.get(i).each(outcome -> console.out().lineNow(line(words, outcome)));
+        }
+    }
+
+    private static String line(List<String> words, Outcome outcome) {
+        return JsonLine.event("outcome")
+                .with("of", words)
+                .with("seed", outcome.seed())
+                .within("values", values -> outcome.values().forEach(value -> values.with(value.name(), text(value))))
+                .end();
+    }
+
+    /** In the words of Java, which has some for what is no number. */
+    private static String text(Outcome.Value value) {
+        return value.row() ? Arrays.toString(value.numbers()) : String.valueOf(value.number());
+    }
+}

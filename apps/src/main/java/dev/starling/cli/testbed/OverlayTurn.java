@@ -1,0 +1,64 @@
+package dev.starling.cli.testbed;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.peer.World;
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.overlay.LiveOverlay;
+import dev.starling.testbed.overlay.OverlayJob;
+import dev.starling.testbed.scenario.OverlayScenario;
+import dev.starling.testbed.web.OverlayStage;
+import java.util.List;
+import java.util.Optional;
+
+/** A scenario of an overlay that was chosen on the testbed's page, and takes its place until something else is. */
+final class OverlayTurn {
+    private final Shell shell;
+    private final Console console;
+    private final Stop stop;
+    private final Progress progress;
+
+    OverlayTurn(Shell shell, Console console, Stop stop, Progress progress) {
+        this.shell = shell;
+        this.console = console;
+        this.stop = stop;
+        this.progress = progress;
+    }
+
+    int run(OverlayScenario scenario, TestbedPage page, TestbedConsole typed) {
+        try (World world = scenario.simulated()
+                ? MainJob.simulatedWorld(scenario.seed())
+                : shell.worlds().open(console::note)) {
+            LiveOverlay live = new LiveOverlay(world);
+            OverlayStage stage =
+                    new OverlayStage("starling testbed run " + scenario.name(), live::ask, Optional.of(scenario));
+            try (OverlayJob job = new OverlayJob(
+                    world, scenario.settings(scenario.simulated()), TestbedScenarios.watched(progress, stop), () -> {
+                        stop.check();
+                        live.keepPace();
+                    })) {
+                job.show(stage);
+                page.show(stage);
+                typed.turnTo(live::ask);
+                job.start();
+                progress.clear();
+                console.note(scenario.name() + ": " + scenario.about());
+                live.run(
+                        job,
+                        round -> scenario.lesson() ? List.of() : lines(scenario, round),
+                        () -> typed.isOver() || page.wantsNext());
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private static List<String> lines(OverlayScenario scenario, int round) {
+        return scenario.events().stream()
+                .filter(event -> event.round() == round)
+                .map(OverlayScenario.Event::line)
+                .toList();
+    }
+}

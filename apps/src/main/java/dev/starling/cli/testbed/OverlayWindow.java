@@ -1,0 +1,58 @@
+package dev.starling.cli.testbed;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.testbed.overlay.OverlayJob;
+import dev.starling.testbed.web.OverlayPage;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The page of an overlay, where one is wanted and can be. */
+final class OverlayWindow implements AutoCloseable {
+    private final @Nullable OverlayPage page;
+
+    private OverlayWindow(@Nullable OverlayPage page) {
+        this.page = page;
+    }
+
+    /** @param controls does a line, or fails with the reason */
+    static OverlayWindow open(
+            Console console, OverlayOptions.Run run, Function<String, CompletableFuture<String>> controls) {
+        if (run.page().isEmpty()) {
+            return new OverlayWindow(null);
+        }
+        String command = "starling testbed --overlay " + run.settings().kind() + " --peers "
+                + run.settings().peers() + " --seed " + run.settings().seed() + (run.simulated() ? " --simulated" : "");
+        try {
+            OverlayPage opened = OverlayPage.open(run.page().get(), command, controls);
+            console.note("page: " + opened.url());
+            if (console.json()) {
+                console.out()
+                        .lineNow(
+                                JsonLine.event("page").with("url", opened.url()).end());
+            }
+            return new OverlayWindow(opened);
+        } catch (IOException e) {
+            console.note(
+                    "no page: " + e.getMessage() + "; choose another with --port, or --port 0 for any that is free");
+            return new OverlayWindow(null);
+        }
+    }
+
+    void show(OverlayJob job) {
+        OverlayPage opened = page;
+        if (opened != null) {
+            job.show(opened);
+        }
+    }
+
+    @Override
+    public void close() {
+        OverlayPage opened = page;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+}

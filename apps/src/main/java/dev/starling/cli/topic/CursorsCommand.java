@@ -1,0 +1,217 @@
+package dev.starling.cli.topic;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.PageHost;
+import dev.starling.cli.frame.QrPicture;
+import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.peer.Company;
+import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.peer.HostSettings;
+import dev.starling.cli.peer.IceServers;
+import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.documents.Presence;
+import dev.starling.topics.Gossip;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling cursors}. */
+@Command(
+        header = "Serve a page on which everybody sees the others' cursors.",
+        description = {
+            "Whoever opens the address points, writes, draws and chats with the others there; press / to speak at your cursor."
+                    + " 'starling chat ROOM' is in the same room. Needs no internet. Where several peers serve a"
+                    + " room (--mdns, --bootstrap), the browsers of one that is gone find the next. Stays until Ctrl-C.",
+            "",
+            "Programs with Yjs find rooms at ws://HOST:PORT/ROOM (y-websocket) and signalling at ws://HOST:PORT (y-webrtc)."
+                    + " With --json {\"event\":\"page\",\"room\",\"url\",\"port\",\"peer\"} and"
+                    + " {\"event\":\"people\",\"room\",\"people\",\"browsers\"}."
+        },
+        footer = {
+            "  starling cursors kitchen",
+            "  starling cursors kitchen --mdns",
+            "  starling cursors team --secret-file team.txt --origin https://example.org"
+        })
+public final class CursorsCommand extends CliCommand {
+    private static final int PORT = 8800;
+    private static final int ROOM_CHARS_MAX = 200;
+
+    @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name. Default: lobby.")
+    private String room = "lobby";
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            order = 1,
+            description = "Where the page is served; 0 for any port that is free. Default: 8800.")
+    private int port = PORT;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            order = 2,
+            description = "Which address of this machine to serve at. Default: all; 127.0.0.1 is for nobody else.")
+    private String host = PageHost.EVERYWHERE;
+
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            order = 3,
+            description =
+                    "The content of FILE is the room's secret, and part of the address that is printed. Default: the variable"
+                            + " STARLING_SECRET; without any, everybody comes in.")
+    private @Nullable Path secret;
+
+    @Option(
+            names = "--origin",
+            paramLabel = "URL",
+            order = 4,
+            description = "A site whose pages may have these cursors, too; may be repeated.")
+    private List<String> origins = new ArrayList<>();
+
+    @Mixin
+    private final IceServers ice = new IceServers();
+
+    @Mixin
+    private final Company company = new Company();
+
+    @Mixin
+    private final HostSettings settings = new HostSettings();
+
+    public CursorsCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        check();
+        ice.check(this);
+        String password = secret != null
+                ? SecretFile.read(secret, this)
+                : SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
+        try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
+            Gossip.on(session.peer()).nearby(company.privateAddresses());
+            Documents documents = Documents.on(session.peer());
+            try (BrowserRooms rooms = BrowserRooms.on(
+                            session.peer(),
+                            options -> options.opening((name, given) -> open(documents, name, given, password)));
+                    Door door = shell().worlds()
+                            .door(
+                                    rooms,
+                                    new Door.Plan(
+                                            host,
+                                            port,
+                                            new HashSet<>(origins),
+                                            why -> console.note("not let in: " + why),
+                                            at -> "http://" + reachedAt().getFirst() + ":" + at,
+                                            given -> isLetIn(given, password) ? ice.json() : "",
+                                            QrPicture::svg))) {
+                serve(session, rooms, door, password, console);
+                return ExitCode.DONE;
+            }
+        }
+    }
+
+    private void check() {
+        if (room.isBlank() || room.length() > ROOM_CHARS_MAX || room.startsWith("-/")) {
+            throw usage("a room's name has 1 to " + ROOM_CHARS_MAX + " characters, and does not begin with -/");
+        }
+        if (port < 0 || port > 65_535) {
+            throw usage("--port is 0 to 65535, not " + port);
+        }
+        try {
+            IpAddress.parse(host);
+        } catch (IllegalArgumentException e) {
+            throw usage("--host is an IP address of this machine, not \"" + host + "\"");
+        }
+        for (String origin : origins) {
+            if (!origin.matches("\\*|https?://[^/]+")) {
+                throw usage(
+                        "--origin is like https://example.org, without a path, or * for all; not \"" + origin + "\"");
+            }
+        }
+    }
+
+    /** The room that 'starling chat' has by this name; a browser with a password of its own is in a room of its own. */
+    private static Optional<OpenDocument> open(Documents documents, String name, String given, String password) {
+        return isLetIn(given, password)
+                ? Optional.of(documents.open("chat " + name, given.isEmpty() ? name : given))
+                : Optional.empty();
+    }
+
+    private static boolean isLetIn(String given, String password) {
+        return password.isEmpty()
+                || MessageDigest.isEqual(
+                        Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
+    }
+
+    private List<String> reachedAt() {
+        return PageHost.reachedAt(shell().worlds(), host);
+    }
+
+    private void serve(HostSession session, BrowserRooms rooms, Door door, String password, Console console) {
+        rooms.doors(reachedAt().stream()
+                .map(address -> "http://" + address + ":" + door.port())
+                .toList());
+        OpenDocument document = rooms.keep(room, password).orElseThrow();
+        String url = "http://" + reachedAt().getFirst() + ":" + door.port() + "/" + encoded(room)
+                + (password.isEmpty() ? "" : "#" + encoded(password));
+        console.result(
+                () -> JsonLine.event("page")
+                        .with("room", room)
+                        .with("url", url)
+                        .with("port", door.port())
+                        .with("peer", session.peer().addresses().getFirst().toString()),
+                () -> console.paint().strong(url));
+        if (!console.json() && shell().outIsTerminal()) {
+            console.out().lineNow(QrPicture.lines(url));
+        }
+        console.note("others open this address; a peer on another machine joins by  starling cursors " + room
+                + " --bootstrap " + session.peer().addresses().getFirst());
+        if (console.json()) {
+            Presence presence = document.presence();
+            AtomicLong last = new AtomicLong();
+            presence.onChange(() -> people(presence, last, console));
+        }
+        session.stop().await();
+    }
+
+    /** One at a time; what people show otherwise is no news here. */
+    private void people(Presence presence, AtomicLong last, Console console) {
+        int people = presence.everybody().size();
+        int browsers = presence.browsers();
+        if (last.getAndSet((long) people << Integer.SIZE | browsers) != ((long) people << Integer.SIZE | browsers)) {
+            console.out()
+                    .lineNow(JsonLine.event("people")
+                            .with("room", room)
+                            .with("people", people)
+                            .with("browsers", browsers)
+                            .end());
+        }
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

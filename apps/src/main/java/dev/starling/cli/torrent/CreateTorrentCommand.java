@@ -1,0 +1,135 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.peer.PeerException;
+import dev.starling.programs.bittorrent.TorrentMaker;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling torrent create}. */
+@Command(
+        header = "Make a torrent of a file or a folder.",
+        description = {
+            "Writes the torrent file beside the others here, and prints the magnet link.",
+            "",
+            "With --json {\"event\":\"created\",\"file\",\"name\",\"bytes\",\"pieces\",\"infoHash\",\"magnet\"}."
+        },
+        footer = {
+            "  starling torrent create holiday/ --tracker udp://tracker.example.org:6969",
+            "  starling torrent create talk.mp4 --output talk.torrent --piece-size 1MiB"
+        })
+public final class CreateTorrentCommand extends CliCommand {
+    private static final int PIECE_BYTES_MIN = 16 << 10;
+    private static final int PIECE_BYTES_MAX = 128 << 20;
+
+    @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder.")
+    private @Nullable Path path;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            order = 1,
+            description = "The torrent file. Default: the name with .torrent behind it, here.")
+    private @Nullable Path output;
+
+    @Option(
+            names = "--tracker",
+            paramLabel = "URL",
+            order = 2,
+            description = "Who tells peers of each other: http, https or udp; may be repeated, and all are asked.")
+    private List<String> trackers = new ArrayList<>();
+
+    @Option(
+            names = "--piece-size",
+            paramLabel = "BYTES",
+            order = 3,
+            converter = ByteSize.class,
+            description = "The length of a piece: a power of two from 16KiB to 128MiB. Default: about 1500 pieces.")
+    private @Nullable Long pieceBytes;
+
+    @Option(
+            names = "--trackers-only",
+            order = 4,
+            description = "Peers may be learned from the trackers only: what others call a private torrent.")
+    private boolean secret;
+
+    public CreateTorrentCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        if (path == null) {
+            throw usage("of what? Name a file or a folder");
+        }
+        check();
+        Progress progress = new Progress(shell(), true);
+        try {
+            FileDoor.Given given = shell().worlds().files().give(List.of(path));
+            long bytes = given.contents().listing().bytes();
+            int piece = pieceBytes == null ? TorrentMaker.pieceBytes(bytes) : pieceBytes.intValue();
+            Metainfo made = TorrentMaker.make(
+                    given.contents(),
+                    piece,
+                    trackers.stream().map(List::of).toList(),
+                    secret,
+                    read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
+            progress.clear();
+            given.leftOut().forEach(one -> console.note("left out: " + one));
+            Path file = output == null ? Path.of(made.name() + ".torrent") : output;
+            Files.write(file, made.encode(), StandardOpenOption.CREATE_NEW);
+            console.result(
+                    () -> SwarmLine.json("created", made)
+                            .with("file", file.toString())
+                            .with("magnet", made.magnet().toString()),
+                    () -> file + "\n" + made.magnet());
+            return ExitCode.DONE;
+        } catch (FileAlreadyExistsException e) {
+            throw new CommandFailed(e.getFile() + " exists, and is not replaced; name another with --output");
+        } catch (IOException e) {
+            throw new CommandFailed("cannot write the torrent file: " + e.getMessage());
+        } catch (PeerException | IllegalArgumentException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private void check() {
+        if (pieceBytes != null
+                && (pieceBytes < PIECE_BYTES_MIN || pieceBytes > PIECE_BYTES_MAX || Long.bitCount(pieceBytes) != 1)) {
+            throw usage("--piece-size is a power of two from 16KiB to 128MiB, not " + pieceBytes);
+        }
+        for (String tracker : trackers) {
+            if (!tracker.matches("(https?|udp)://[^/\\s]+\\S*") || !isAddress(tracker)) {
+                throw usage("--tracker is like udp://HOST:6969 or https://HOST/announce, not \"" + tracker + "\"");
+            }
+        }
+    }
+
+    private static boolean isAddress(String text) {
+        try {
+            return URI.create(text).getHost() != null;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

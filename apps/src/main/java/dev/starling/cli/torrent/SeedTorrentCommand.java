@@ -1,0 +1,102 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.peer.PeerException;
+import dev.starling.programs.bittorrent.Torrent;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling torrent seed}. */
+@Command(
+        header = "Give the files of a torrent to everybody who wants them.",
+        description = {
+            "Looks whether the files are those of the torrent, and serves them until Ctrl-C.",
+            "",
+            "With --json {\"event\":\"seeding\",\"name\",\"bytes\",\"infoHash\",\"port\",\"magnet\"}, and at the end"
+                    + " {\"event\":\"seeded\",\"sent\"}."
+        },
+        footer = {
+            "  starling torrent seed holiday.torrent --files holiday/",
+            "  starling torrent seed talk.torrent --upload-limit 2MiB"
+        })
+public final class SeedTorrentCommand extends CliCommand {
+    private static final Duration TOLD = Duration.ofSeconds(2);
+
+    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "The torrent file.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--files",
+            paramLabel = "PATH",
+            order = 1,
+            description = "The file or folder. Default: that of the torrent's name, here.")
+    private @Nullable Path files;
+
+    @Mixin
+    private final TorrentOptions options = new TorrentOptions();
+
+    public SeedTorrentCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        options.check(this);
+        if (file == null) {
+            throw usage("which torrent? Name its file");
+        }
+        if (TorrentFile.isLink(file.toString())) {
+            throw usage(
+                    "a magnet link says nothing of the files; name the torrent file, or say: starling torrent get LINK"
+                            + " --seed");
+        }
+        Metainfo torrent = TorrentFile.read(file);
+        Path given = files == null ? Path.of(torrent.name()) : files;
+        try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
+            Torrent seeded = session.client()
+                    .add(
+                            torrent,
+                            known -> shell().worlds().files().there(given, SwarmLine.listing(known), known.pieces()));
+            int right = session.await("the files", seeded.checked());
+            if (right < torrent.pieces()) {
+                throw new CommandFailed(torrent.pieces() - right + " of " + torrent.pieces() + " pieces of " + given
+                        + " are other than the torrent says");
+            }
+            seeded.found(options.peers(this), true);
+            // Who begins to fetch as soon as we say that it is there should find us.
+            session.await("trackers", () -> seeded.known().await(TOLD));
+            console.result(
+                    () -> JsonLine.event("seeding")
+                            .with("name", torrent.name())
+                            .with("bytes", torrent.bytes())
+                            .with("infoHash", torrent.infoHash().hex())
+                            .with("port", session.client().listening().port())
+                            .with("magnet", torrent.magnet().toString()),
+                    () -> "gives " + SwarmLine.text(torrent) + ", at port "
+                            + session.client().listening().port() + "\n" + torrent.magnet());
+            try {
+                session.await("others", seeded.over());
+            } finally {
+                long sent = seeded.progress().state().sent();
+                console.result(
+                        () -> JsonLine.event("seeded").with("sent", sent),
+                        () -> "given away: " + ByteSize.text((double) sent));
+            }
+            return ExitCode.DONE;
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+}

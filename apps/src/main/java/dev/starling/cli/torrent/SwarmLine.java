@@ -1,0 +1,52 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.programs.bittorrent.Torrent;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Progress;
+
+/** What is said of a torrent. */
+final class SwarmLine {
+    private SwarmLine() {}
+
+    /** The files that people see. */
+    static Listing listing(Metainfo torrent) {
+        return new Listing(
+                torrent.name(),
+                torrent.folder(),
+                torrent.files().stream()
+                        .filter(file -> !file.padding())
+                        .map(file -> new Listing.Entry(file.path(), false, file.bytes(), 0, 0))
+                        .toList());
+    }
+
+    static String text(Metainfo torrent) {
+        Listing listing = listing(torrent);
+        return TerminalText.inline(torrent.name())
+                + (torrent.folder() ? "/: " + listing.files() + " files, " : ": ")
+                + ByteSize.text((double) listing.bytes());
+    }
+
+    static JsonLine json(String event, Metainfo torrent) {
+        Listing listing = listing(torrent);
+        return JsonLine.event(event)
+                .with("name", torrent.name())
+                .with("bytes", listing.bytes())
+                .with("files", listing.files())
+                .with("pieces", torrent.pieces())
+                .with("infoHash", torrent.infoHash().hex());
+    }
+
+    static Progress progress(Torrent torrent) {
+        Torrent.Progress now = torrent.progress();
+        long total = torrent.torrent().map(Metainfo::bytes).orElse(0L);
+        int peers = now.state().peers();
+        String way = peers == 0
+                ? "looking for peers"
+                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.state().seeds() + " with everything";
+        return new Progress(total, now.haveBytes(), 0, way, 1, 0);
+    }
+}

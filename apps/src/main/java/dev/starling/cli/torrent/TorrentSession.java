@@ -1,0 +1,92 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.Waiting;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.programs.bittorrent.TorrentClient;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** One command's BitTorrent program, and waiting that Ctrl-C ends. */
+final class TorrentSession implements AutoCloseable {
+    private static final Duration LONG = Duration.ofDays(3650);
+
+    private final Stop stop;
+    private final World world;
+    private final TorrentClient client;
+
+    private TorrentSession(Stop stop, World world, TorrentClient client) {
+        this.stop = stop;
+        this.world = world;
+        this.client = client;
+    }
+
+    static TorrentSession open(Shell shell, Console console, TorrentOptions options, CliCommand command) {
+        Stop stop = new Stop();
+        shell.worlds().signalsTo(stop);
+        World world = shell.worlds().open(console::note);
+        try {
+            TorrentClient client = listen(world, options, command);
+            for (String node : options.nodes()) {
+                world.spawn("looks up " + node, () -> meet(shell, client, node));
+            }
+            return new TorrentSession(stop, world, client);
+        } catch (RuntimeException | Error e) {
+            world.close();
+            throw e;
+        }
+    }
+
+    /** A name that is not found is no fault: there are others, and trackers. */
+    private static void meet(Shell shell, TorrentClient client, String node) {
+        int colon = node.lastIndexOf(':');
+        int port = Integer.parseInt(node.substring(colon + 1));
+        shell.worlds().lookUp(node.substring(0, colon)).ifPresent(ip -> client.meet(List.of(new Endpoint(ip, port))));
+    }
+
+    private static TorrentClient listen(World world, TorrentOptions options, CliCommand command) {
+        Iterator<Multiaddr> places = options.listens(command).iterator();
+        while (true) {
+            try {
+                return TorrentClient.open(world, places.next(), options.config());
+            } catch (PeerException e) {
+                if (!places.hasNext()) {
+                    throw new CommandFailed(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+    }
+
+    TorrentClient client() {
+        return client;
+    }
+
+    Stop stop() {
+        return stop;
+    }
+
+    /** Waits as long as it takes. */
+    <T> T await(String what, Pending<T> pending) {
+        return await(what, () -> pending.await(LONG).orElseThrow());
+    }
+
+    <T> T await(String what, Supplier<T> blocking) {
+        return Waiting.of(world, stop, what, blocking);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        world.close();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.programs.bittorrent.TrackerServer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling tracker}. */
+@Command(
+        header = "Run a tracker: it tells the peers of a torrent of each other.",
+        description = {
+            "Answers by HTTP at /announce and by datagrams, at one port, for any torrent. It keeps addresses only, and forgets who has"
+                    + " not asked for half an hour.",
+            "",
+            "With --json {\"event\":\"listening\",\"http\",\"udp\"}."
+        },
+        footer = {"  starling tracker", "  starling tracker --listen 192.0.2.7:6969 --json"})
+public final class TrackerCommand extends CliCommand {
+    @Option(names = "--listen", paramLabel = "HOST:PORT", order = 1, description = "Default: 0.0.0.0:6969.")
+    private String listen = "0.0.0.0:6969";
+
+    public TrackerCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        Endpoint wanted;
+        try {
+            wanted = Endpoint.parse(listen);
+        } catch (IllegalArgumentException e) {
+            throw usage("--listen: " + e.getMessage());
+        }
+        Stop stop = new Stop();
+        shell().worlds().signalsTo(stop);
+        try (World world = shell().worlds().open(console::note);
+                TrackerServer server = TrackerServer.open(world, wanted)) {
+            String at = server.listening().toString();
+            console.result(
+                    () -> JsonLine.event("listening")
+                            .with("http", "http://" + at + "/announce")
+                            .with("udp", "udp://" + at),
+                    () -> "http://" + at + "/announce\nudp://" + at);
+            try {
+                stop.await();
+            } finally {
+                console.note(server.status());
+            }
+            return ExitCode.DONE;
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.starling.cli.compute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example of the manual, run for many inputs. */
+@Timeout(90)
+class ComputeCommandTest {
+    private static final String PRIMES = "../examples/compute/primes.wasm";
+
+    @TempDir
+    private Path folder;
+
+    private Result compute(Path inputs, String... more) {
+        String[] arguments = {
+            "compute",
+            PRIMES,
+            "--inputs",
+            inputs.toString(),
+            "--out",
+            folder.resolve("out").toString(),
+            "--local",
+            "--cores",
+            "2",
+            "--json"
+        };
+        String[] all = java.util.Arrays.copyOf(arguments, arguments.length + more.length);
+        System.arraycopy(more, 0, all, arguments.length, more.length);
+        return Cli.run(all);
+    }
+
+    @Test
+    void each_file_has_its_result_under_the_same_name_and_the_next_run_does_what_is_missing() throws IOException {
+        Path inputs = Files.createDirectories(folder.resolve("in/more"));
+        Files.writeString(folder.resolve("in/ten"), "10");
+        Files.writeString(inputs.resolve("thousand"), "1000");
+        Files.writeString(inputs.resolve("word"), "many");
+        Result first = compute(folder.resolve("in"));
+        assertThat(first.exitCode()).as(first.err()).isEqualTo(1);
+        assertThat(folder.resolve("out/ten")).hasContent("4");
+        assertThat(folder.resolve("out/more/thousand")).hasContent("168");
+        assertThat(first.lines())
+                .contains(
+                        "{\"event\":\"failed-unit\",\"unit\":\"more/word\",\"reason\":\"the program ended with 2: a number is wanted\"}")
+                .endsWith("{\"event\":\"summary\",\"units\":3,\"done\":2,\"failed\":1,\"computations\":3}");
+        Files.writeString(inputs.resolve("word"), "100");
+        Result second = compute(folder.resolve("in"));
+        assertThat(second.lines())
+                .containsExactly("{\"event\":\"summary\",\"units\":3,\"done\":3,\"failed\":0,\"computations\":1}");
+        Result other = compute(folder.resolve("in"), "--fuel", "5");
+        assertThat(other.exitCode()).isEqualTo(1);
+        assertThat(other.err()).contains("another program, or with other limits");
+    }
+
+    @Test
+    void each_line_has_its_result_on_the_same_line() throws IOException {
+        Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "\uFEFF10\r\nx\r\n100\r\n");
+        Result result = compute(lines);
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(folder.resolve("out/numbers.jsonl")).hasContent("4\nnull\n25");
+        assertThat(compute(lines).lines().getLast())
+                .as("only what failed is tried again")
+                .contains("\"computations\":1");
+    }
+
+    @Test
+    void with_helpers_in_sight_it_is_the_same_and_goes_on_where_it_was() throws IOException {
+        Path inputs = Files.createDirectories(folder.resolve("in"));
+        Files.writeString(inputs.resolve("ten"), "10");
+        Files.writeString(inputs.resolve("word"), "many");
+        String[] arguments = {
+            "compute",
+            PRIMES,
+            "--inputs",
+            inputs.toString(),
+            "--out",
+            folder.resolve("out").toString(),
+            "--cores",
+            "1",
+            "--json"
+        };
+        Result first = Cli.run(arguments);
+        assertThat(first.exitCode()).as(first.err()).isEqualTo(1);
+        assertThat(first.err()).contains("starling volunteer --bootstrap /ip4/127.0.0.1/tcp/");
+        assertThat(first.lines())
+                .contains(
+                        "{\"event\":\"failed-unit\",\"unit\":\"word\",\"reason\":\"the program ended with 2: a number is wanted\"}")
+                .endsWith("{\"event\":\"summary\",\"units\":2,\"done\":1,\"failed\":1,\"computations\":2}");
+        Files.writeString(inputs.resolve("word"), "100");
+        assertThat(Cli.run(arguments).lines())
+                .containsExactly("{\"event\":\"summary\",\"units\":2,\"done\":2,\"failed\":0,\"computations\":1}");
+        assertThat(folder.resolve("out/word")).hasContent("25");
+    }
+
+    @Test
+    void what_is_no_program_is_refused_with_the_reason() throws IOException {
+        Path text = Files.writeString(folder.resolve("primes.c"), "int main(void) {}");
+        Result refused = Cli.run(
+                "compute", text.toString(), "--inputs", folder.toString(), "--out", folder.toString(), "--local");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err()).contains("primes.c is not run: it is no WebAssembly module");
+    }
+
+    @Test
+    void whoever_ends_it_is_told_how_far_it_is() throws IOException, InterruptedException {
+        Path inputs = Files.createDirectories(folder.resolve("in"));
+        Files.writeString(inputs.resolve("a"), "10");
+        Files.writeString(inputs.resolve("b"), "2000000000");
+        for (String where : new String[] {"--local", "--private"}) {
+            Path out = folder.resolve("out" + where);
+            Cli.Running run = new Cli()
+                    .start(
+                            "compute",
+                            PRIMES,
+                            "--inputs",
+                            inputs.toString(),
+                            "--out",
+                            out.toString(),
+                            where,
+                            "--cores",
+                            "2",
+                            "--json");
+            Path log = out.resolve(".starling-compute-log");
+            while (!Files.exists(log) || !Files.readString(log).endsWith(" a\n")) {
+                Thread.sleep(50);
+            }
+            // It is counted right after it is written down.
+            Thread.sleep(200);
+            Result ended = run.stop();
+            assertThat(ended.exitCode()).isEqualTo(130);
+            assertThat(ended.lines().getLast())
+                    .startsWith("{\"event\":\"summary\",\"units\":2,\"done\":1,\"failed\":0,");
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.starling.cli.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
+import dev.starling.cli.Json;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code send} and {@code get} on real sockets of this machine, with a seed that serves both. */
+@Timeout(60)
+class SendCommandsTest {
+    private static Running seed;
+    private static List<String> servers;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void a_seed_serves() throws InterruptedException {
+        seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
+        Map<String, Object> told = Json.object(seed.firstLine());
+        servers = List.of(
+                "--relay-url",
+                (String) told.get("mailbox"),
+                "--transit-helper",
+                (String) told.get("transit"),
+                "--json");
+    }
+
+    @AfterAll
+    static void it_ends_in_order() throws InterruptedException {
+        Result result = seed.stop();
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(130);
+    }
+
+    private static String[] command(String... words) {
+        return Stream.concat(Stream.of(words), servers.stream()).toArray(String[]::new);
+    }
+
+    private static String code(Running sending) throws InterruptedException {
+        return (String) Json.object(sending.firstLine()).get("code");
+    }
+
+    @Test
+    void a_folder_arrives_as_it_was() throws IOException, InterruptedException {
+        Path given = Files.createDirectories(folder.resolve("nest/sub"));
+        Files.writeString(given.resolve("egg.txt"), "blue");
+        Files.createDirectories(folder.resolve("nest/empty"));
+        Running sending = new Cli().start(command("send", folder.resolve("nest").toString()));
+        Path target = folder.resolve("copy");
+        Result got = new Cli().call(command("get", code(sending), "--output", target.toString()));
+        assertThat(got.exitCode()).as(got.err()).isZero();
+        assertThat(Json.object(got.lines().getLast()))
+                .containsEntry("path", target.toString())
+                .containsEntry("bytes", 4L);
+        assertThat(target.resolve("sub/egg.txt")).hasContent("blue");
+        assertThat(target.resolve("empty")).isEmptyDirectory();
+        Result sent = sending.end();
+        assertThat(sent.exitCode()).as(sent.err()).isZero();
+        assertThat(Json.object(sent.lines().getLast())).containsEntry("event", "sent");
+    }
+
+    @Test
+    void several_files_arrive_in_one_folder() throws IOException, InterruptedException {
+        Path trip = Files.createDirectories(folder.resolve("trip"));
+        Path one = Files.writeString(trip.resolve("one.txt"), "1");
+        Path two = Files.writeString(trip.resolve("two.txt"), "2");
+        Running sending = new Cli().start(command("send", one.toString(), two.toString()));
+        Path there = Files.createDirectories(folder.resolve("there"));
+        Result got = new Cli().call(command("get", code(sending), "--output", there.toString()));
+        assertThat(got.exitCode()).as(got.err()).isZero();
+        assertThat(Json.object(got.lines().getFirst()))
+                .containsEntry("name", "trip")
+                .containsEntry("files", 2L);
+        assertThat(there.resolve("trip/one.txt")).hasContent("1");
+        assertThat(there.resolve("trip/two.txt")).hasContent("2");
+        assertThat(sending.end().exitCode()).isZero();
+    }
+
+    @Test
+    void what_exists_is_not_replaced_and_the_sender_is_told() throws IOException, InterruptedException {
+        Path file = Files.writeString(folder.resolve("egg.txt"), "blue");
+        Path target = Files.writeString(folder.resolve("taken.txt"), "mine");
+        Running sending = new Cli().start(command("send", file.toString()));
+        Result got = new Cli().call(command("get", code(sending), "--output", target.toString()));
+        assertThat(got.exitCode()).isEqualTo(1);
+        assertThat(got.err()).contains("taken.txt exists", "--output");
+        assertThat(target).hasContent("mine");
+        assertThat(sending.end().exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void a_text_is_printed() throws InterruptedException {
+        Running sending = new Cli().start(command("send", "--text", "under the mat"));
+        Result got = new Cli().call(command("get", code(sending)));
+        assertThat(Json.object(got.lines().getLast())).containsEntry("text", "under the mat");
+        assertThat(sending.end().exitCode()).isZero();
+    }
+
+    @Test
+    void a_server_that_is_not_there_is_named() {
+        Result result = new Cli().call("send", "--text", "x", "--relay-url", "ws://127.0.0.1:9/v1");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("ws://127.0.0.1:9/v1");
+    }
+
+    @Test
+    void a_browser_fetches_it_from_a_page_and_leaves_something_there() throws IOException, InterruptedException {
+        Path egg = Files.writeString(folder.resolve("egg.txt"), "blue");
+        Path into = Files.createDirectories(folder.resolve("into"));
+        Running sending =
+                new Cli().start("send", egg.toString(), "--page", "--port", "0", "--into", into.toString(), "--json");
+        String first = sending.firstLine();
+        Map<String, Object> page = Json.object(first);
+        assertThat(page).as(first).containsKey("port");
+        String root = "http://127.0.0.1:" + page.get("port");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest enter = HttpRequest.newBuilder(URI.create(root + "/enter"))
+                    .header("X-Starling", "page")
+                    .POST(HttpRequest.BodyPublishers.ofString((String) page.get("code")))
+                    .build();
+            String told = http.send(enter, HttpResponse.BodyHandlers.ofString()).body();
+            String key = root + "/k/" + told.replaceAll("(?s)^key=([^&]*)&.*", "$1");
+            HttpRequest leave = HttpRequest.newBuilder(URI.create(key + "/leave?name=nest.txt&bytes=4&from=0"))
+                    .PUT(HttpRequest.BodyPublishers.ofString("hay!"))
+                    .build();
+            assertThat(http.send(leave, HttpResponse.BodyHandlers.ofString()).body())
+                    .isEqualTo("nest.txt");
+            HttpRequest fetch = HttpRequest.newBuilder(URI.create(key + "/0")).build();
+            assertThat(http.send(fetch, HttpResponse.BodyHandlers.ofString()).body())
+                    .isEqualTo("blue");
+        }
+        Result sent = sending.end();
+        assertThat(sent.exitCode()).as(sent.err()).isZero();
+        assertThat(into.resolve("nest.txt")).hasContent("hay!");
+        assertThat(sent.lines().stream().map(line -> (String) Json.object(line).get("event")))
+                .containsExactly("page", "left", "given", "sent");
+    }
+}

@@ -1,0 +1,129 @@
+package dev.starling.cli.sharing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gnutella and Napster as their users have them. */
+@Timeout(60)
+class SharingCommandsTest {
+    private static final Pattern ADDRESS = Pattern.compile("(127\\.0\\.0\\.1:[0-9]+)");
+
+    @TempDir
+    private Path folder;
+
+    private Path music;
+
+    @BeforeEach
+    void music() throws IOException {
+        music = Files.createDirectories(folder.resolve("music/old"));
+        Files.writeString(music.resolve("Für Elise.ogg"), "la la ".repeat(50_000));
+        Files.writeString(music.resolve("empty.ogg"), "");
+    }
+
+    private static String address(Running running) throws InterruptedException {
+        Matcher address = ADDRESS.matcher(running.firstLine());
+        assertThat(address.find()).isTrue();
+        return address.group(1);
+    }
+
+    @Test
+    void a_file_of_a_shared_folder_is_found_and_fetched_by_gnutella() throws Exception {
+        Running owner = new Cli().start("gnutella", folder.resolve("music").toString(), "--listen", "127.0.0.1:0");
+        String at = address(owner);
+        String[] search = {
+            "gnutella",
+            "--connect",
+            at,
+            "--listen",
+            "127.0.0.1:0",
+            "--output",
+            folder.toString(),
+            "--search",
+            "elise",
+            "--get",
+            "--json"
+        };
+        Result found = Cli.run(search);
+        assertThat(found.exitCode()).as(found.err()).isZero();
+        assertThat(found.lines()).anyMatch(line -> line.startsWith("{\"event\":\"found\",\"number\":1"));
+        assertThat(found.lines().getLast()).contains("\"event\":\"received\"", "\"checked\":true");
+        assertThat(folder.resolve("Für Elise.ogg")).hasSameTextualContentAs(music.resolve("Für Elise.ogg"));
+        Result again = Cli.run(search);
+        assertThat(again.lines().getLast()).as("nothing is replaced").contains("Für Elise (2).ogg");
+        Result ended = owner.stop();
+        assertThat(ended.err()).contains("empty.ogg is empty", "somebody has fetched Für Elise.ogg");
+        assertThat(ended.exitCode()).isEqualTo(130);
+    }
+
+    @Test
+    void what_is_typed_is_done_and_what_failed_stands_in_the_exit_code() throws Exception {
+        Running server = new Cli().start("napster", "--serve", "--listen", "127.0.0.1:0");
+        String at = address(server);
+        Running owner =
+                new Cli().start("napster", folder.resolve("music").toString(), "--server", at, "--nick", "anna");
+        owner.until("joined");
+        Result typed = new Cli()
+                .reads("search elise\nget 1\npeers\nget 7\nwhistle\n")
+                .call("napster", "--server", at, "--nick", "berta", "--output", folder.toString());
+        assertThat(typed.exitCode()).as(typed.err()).isEqualTo(1);
+        assertThat(typed.out()).contains("1  Für Elise.ogg", "anna", "saved: ");
+        assertThat(typed.err())
+                .contains(
+                        "nothing but its length was checked",
+                        "the server 127.0.0.1",
+                        "not \"7\"",
+                        "no command \"whistle\"");
+        Result taken = Cli.run("napster", "--server", at, "--nick", "anna", "--search", "elise");
+        assertThat(taken.exitCode()).isEqualTo(1);
+        assertThat(taken.err()).contains("does not let us in", "somebody of that name is here");
+        owner.stop();
+        server.stop();
+    }
+
+    @Test
+    void the_same_search_finds_the_same_again_under_its_number() throws Exception {
+        Files.createDirectories(folder.resolve("music/new"));
+        Files.writeString(folder.resolve("music/new/Für Elise.ogg"), "another one");
+        Running server = new Cli().start("napster", "--serve", "--listen", "127.0.0.1:0");
+        String at = address(server);
+        Running owner =
+                new Cli().start("napster", folder.resolve("music").toString(), "--server", at, "--nick", "anna");
+        owner.until("joined");
+        Result typed = new Cli()
+                .reads("search elise\nsearch " + "x".repeat(3_000) + "\nsearch \"elise\" new\nget 1\nget 2\n")
+                .call("napster", "--server", at, "--output", folder.toString());
+        assertThat(typed.exitCode()).as(typed.err()).isEqualTo(1);
+        assertThat(typed.err()).contains("cannot search for that: a message has up to 2048 bytes");
+        assertThat(typed.out().lines().filter(line -> line.endsWith("anna")))
+                .containsExactly(
+                        "1  Für Elise.ogg  11 B  anna",
+                        "2  Für Elise.ogg  292.97 KiB  anna",
+                        "1  Für Elise.ogg  11 B  anna");
+        assertThat(folder.resolve("Für Elise.ogg")).hasContent("another one");
+        assertThat(folder.resolve("Für Elise (2).ogg")).hasSameTextualContentAs(music.resolve("Für Elise.ogg"));
+        owner.stop();
+        server.stop();
+    }
+
+    @Test
+    void a_search_that_finds_nothing_fails() throws Exception {
+        Running alone = new Cli().start("gnutella", "--listen", "127.0.0.1:0");
+        Result nothing =
+                Cli.run("gnutella", "--connect", address(alone), "--listen", "127.0.0.1:0", "--search", "elise");
+        assertThat(nothing.exitCode()).isEqualTo(1);
+        assertThat(nothing.err()).contains("nobody has answered with \"elise\"");
+        alone.stop();
+    }
+}

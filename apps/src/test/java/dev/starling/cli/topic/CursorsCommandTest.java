@@ -1,0 +1,78 @@
+package dev.starling.cli.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
+import dev.starling.cli.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code starling cursors}; in a browser it is looked at by evidence/rooms. */
+@Timeout(60)
+class CursorsCommandTest {
+    private static String get(String url) throws IOException {
+        try (InputStream in = URI.create(url).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void serves_a_page_and_all_that_it_needs() throws Exception {
+        Running running = new Cli().start("cursors", "our kitchen", "--host", "127.0.0.1", "--port", "0", "--json");
+        Map<String, Object> page =
+                Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
+        String door = "http://127.0.0.1:" + page.get("port");
+        assertThat(page).containsEntry("room", "our kitchen").containsEntry("url", door + "/our%20kitchen");
+        assertThat(get(String.valueOf(page.get("url")))).contains("/-/page.js");
+        for (String file :
+                new String[] {"page.js", "cursors.js", "room.js", "yjs.js", "style.css", "yjs-license.txt"}) {
+            assertThat(get(door + "/-/" + file)).as(file).isNotEmpty();
+        }
+        assertThat(get(door + "/-/invite.svg?room=our%20kitchen")).startsWith("<svg ");
+        assertThat(get(door + "/-/invite.json")).isEqualTo("{\"address\":\"" + door + "\"}");
+        Result taken = new Cli().call("cursors", "x", "--host", "127.0.0.1", "--port", "" + page.get("port"));
+        assertThat(taken.exitCode()).isEqualTo(1);
+        assertThat(taken.err()).contains("is taken", "--port");
+        assertThat(running.stop().exitCode()).isEqualTo(130);
+    }
+
+    @Test
+    void programs_with_webrtc_are_told_of_stun_and_turn_if_they_are_let_in(@TempDir Path folder) throws Exception {
+        Path secret = Files.writeString(folder.resolve("secret"), "of the server\n");
+        Path password = Files.writeString(folder.resolve("password"), "ours\n");
+        Running running = new Cli()
+                .start(
+                        ("cursors --host 127.0.0.1 --port 0 --json --ice stun:192.0.2.7:3478 --ice turn:ann:x:y@192.0.2.7:3478"
+                                        + " --ice turn:192.0.2.8:3478 --turn-secret-file " + secret + " --secret-file "
+                                        + password)
+                                .split(" "));
+        Map<String, Object> page =
+                Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
+        String address = "http://127.0.0.1:" + page.get("port") + "/-/ice.json";
+        assertThat(get(address + "?password=ours"))
+                .startsWith("[{\"urls\":\"stun:192.0.2.7:3478\"},"
+                        + "{\"urls\":\"turn:192.0.2.7:3478\",\"username\":\"ann\",\"credential\":\"x:y\"},"
+                        + "{\"urls\":\"turn:192.0.2.8:3478\",\"username\":\"")
+                .containsPattern("[0-9]{10}:starling");
+        assertThatIOException().isThrownBy(() -> get(address)).withMessageContaining("403");
+        running.stop();
+    }
+
+    @Test
+    void a_terminal_gets_a_code_for_cameras() throws Exception {
+        Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0");
+        assertThat(running.until("▀")).contains("/lobby");
+        running.stop();
+    }
+}
