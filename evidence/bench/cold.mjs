@@ -19,6 +19,7 @@ const REPETITIONS = Number(args.repetitions)
 const RUNS = Math.max(2, Number(args.runs))
 const GIB = 2 ** 30
 const JS_RUNS = 2
+const SECURITIES = ['tls', 'noise'] // what 'starling perf' prefers, and what most others use
 const BUILD_MS = 900_000
 const LONG_MS = 300_000
 const STARTS = 3 // short commands are run more often, since they vary more
@@ -69,26 +70,26 @@ async function starlingHost () {
   return { host, address: addrs[0] }
 }
 
-async function starlingBulk () {
+async function starlingBulk (security) {
   const { host, address } = await starlingHost()
   const client = new Child('starling perf', launcher,
-    ['perf', address, '--upload', '1GiB', '--download', '0', '--runs', String(RUNS), '--json'])
+    ['perf', address, '--upload', '1GiB', '--download', '0', '--runs', String(RUNS), '--security', security, '--json'])
   let before = 0
   const rates = []
   for (let run = 1; run <= RUNS; run++) {
     const { uploadSeconds } = await client.heard('perf', event => event.run === run, LONG_MS)
     const now = cpuSeconds(client, host)
-    gibibyte('Starling', run, uploadSeconds, now - before)
+    gibibyte(`Starling, ${security}`, run, uploadSeconds, now - before)
     before = now
     rates.push(1 / uploadSeconds)
   }
-  sample(`Starling, speed of the first GiB over the ${ordinal(RUNS)}`, '', rates[0] / rates.at(-1))
+  sample(`Starling, ${security}, speed of the first GiB over the ${ordinal(RUNS)}`, '', rates[0] / rates.at(-1))
   await client.exited
   await host.terminate()
 }
 
-async function jsBulk () {
-  const quiet = { security: ['noise'], quiet: true, identify: false }
+async function jsBulk (security) {
+  const quiet = { security: [security], quiet: true, identify: false }
   const [client, server] = [js('client', quiet), js('server', { ...quiet, listen: ['/ip4/127.0.0.1/tcp/0'] })]
   await Promise.all([client.ready(), server.ready()])
   await client.call('dial', { addr: server.address('tcp') })
@@ -96,7 +97,7 @@ async function jsBulk () {
   for (let run = 1; run <= JS_RUNS; run++) {
     const { seconds } = await client.call('perf', { peer: server.peerId, upload: GIB, download: 0 }, LONG_MS)
     const now = cpuSeconds(client, server)
-    gibibyte('js-libp2p', run, seconds, now - before)
+    gibibyte(`js-libp2p, ${security}`, run, seconds, now - before)
     before = now
   }
   await Promise.all([client.quit(), server.quit()])
@@ -133,13 +134,15 @@ try {
       start('--version', '--version')
       start('ping -n 1', 'ping', '-n', '1', address)
     }
-    await starlingBulk()
-    if (!args['no-js']) await jsBulk()
+    for (const security of SECURITIES) {
+      await starlingBulk(security)
+      if (!args['no-js']) await jsBulk(security)
+    }
     if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${repetition}/${REPETITIONS}`)
   }
   if (process.stderr.isTTY) process.stderr.write('\r\x1b[K')
   await host.terminate()
-  console.log(`Noise over TCP on loopback, both processes new for each repetition; ${REPETITIONS} repetitions, in turns.\n\n${table()}`)
+  console.log(`TCP on loopback, both processes new for each repetition; ${REPETITIONS} repetitions, in turns.\n\n${table()}`)
 } finally {
   await endAll()
 }

@@ -44,27 +44,54 @@ for (const kind of kinds) {
   hosts[kind] = (await host.heard('listening')).peerId
   await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
 }
-const simulated = await lines(launcher, ['simulate', 'nat-matrix', '--kinds', kinds.join(',')])
+const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
+const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
+
+/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */
+function expected (caller, called) {
+  const direct = simulated.some(all =>
+    all.find(one => one.event === 'pair' && one.caller === caller && one.called === called).direct > 0.5)
+  return direct ? 'direct' : 'relayed'
+}
+
+/** Pings until the connection is direct, and a little longer; where it is to stay relayed, for a few seconds. */
+async function ping (place, peer, more, pings) {
+  const child = new Running(place, 'ping', peer, ...more, '-n', String(pings), '--interval', '250ms')
+  const said = await child.heard('summary', () => true, 90_000)
+  await child.exited
+  require(said.received === pings, `${said.received ?? 0} of ${pings} pings were answered: ${said.error ?? ''}`)
+  return said
+}
 
 const rows = []
 for (const caller of kinds) {
   const row = []
   for (const called of kinds) {
     await check(`${caller} → ${called}`, async () => {
-      const place = ['netns', 'exec', `caller-${caller}`, launcher, 'ping', hosts[called], '--bootstrap', by]
-      const said = (await lines('ip', [...place, '-n', '12', '--interval', '250ms'])).at(-1)
+      const wanted = expected(caller, called)
+      const said = await ping(`caller-${caller}`, hosts[called], ['--bootstrap', by], wanted === 'direct' ? 48 : 16)
       row.push(said.path === 'direct' ? String(Math.round(said.directMs)) : said.path ?? 'none')
-      require(said.received === 12, `${said.received ?? 0} of 12 pings were answered: ${said.error ?? ''}`)
-      const pair = simulated.find(one => one.event === 'pair' && one.caller === caller && one.called === called)
-      const expected = pair.direct === 1 ? 'direct' : 'relayed'
       if (![caller, called].some(kind => LOOSER.includes(kind))) {
-        require(said.path === expected, `${said.path}, and simulated ${expected}`)
+        require(said.path === wanted, `${said.path}, and simulated ${wanted}`)
       }
       return `${said.path} (${said.method}), relayed after ${Math.round(said.relayedMs)} ms`
     })
   }
   rows.push([caller, ...row])
 }
+
+await check('prc → prc over QUIC by DCUtR alone', async () => {
+  const relay = new Running('strict', 'seed', '--listen', '11.0.0.2:9001', '--relay')
+  const seer = new Running('seer', 'host', '--listen', '/ip4/11.0.0.3/udp/4001/quic-v1')
+  const known = ['--bootstrap', (await relay.heard('listening')).relay[0],
+    '--bootstrap', (await seer.heard('listening')).addrs[0]]
+  const host = new Running('host-quic', 'host', '--listen', '/ip4/0.0.0.0/udp/0/quic-v1', ...known)
+  const { peerId } = await host.heard('listening')
+  await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
+  const said = await ping('caller-quic', peerId, known, 40)
+  require(said.path === 'direct' && said.method === 'punched', JSON.stringify(said))
+  return `directly ${Math.round(said.directMs - said.relayedMs)} ms after the relay`
+})
 await endAll()
 for (const row of [['from \\ to', ...kinds], ...rows]) console.log(row.map(cell => cell.padStart(10)).join(''))
 finish()

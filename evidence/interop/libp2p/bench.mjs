@@ -12,8 +12,9 @@ const { values: args } = parseArgs({
     repetitions: { type: 'string', default: '5' },
     mib: { type: 'string', default: '1024' },
     security: { type: 'string', default: 'noise,tls' },
-    transport: { type: 'string', default: 'tcp' },
-    only: { type: 'string', default: '' }, // a part of a measurement's name
+    transport: { type: 'string', default: 'tcp' }, // js-libp2p's 'quic' is quinn, of rust-libp2p
+    'warm-ups': { type: 'string' }, // in place of those below
+    only: { type: 'string', default: '' }, // parts of measurements' names, with commas between
     json: { type: 'string' }, // a file for the results; '-' is stdout in place of the table
     'js-only': { type: 'boolean', default: false }
   }
@@ -23,7 +24,8 @@ const BYTES = Number(args.mib) * (1 << 20)
 const LONG_MS = 600_000
 const CLOCK_TICKS = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
 const STAT_UTIME = 11 // fields of /proc/PID/stat behind the command's name: utime, stime
-const HANDSHAKES = 1000
+// js-libp2p's QUIC server refuses all others once it has had some 200 connections: each measurement has a new one.
+const HANDSHAKES = args.transport === 'quic' ? 12 : 1000
 const STREAMS = 10_000
 const IDLE_STREAMS = 10_000
 const PINGS = 5000
@@ -152,13 +154,15 @@ async function measure (security) {
   for (const [kind, start] of Object.entries(kinds)) pairs[kind] = await connected(start, security)
   const results = {}
   for (const [name, { run, more, yardstick, alone, warmUps = {} }] of Object.entries(MEASUREMENTS)) {
-    if (!name.includes(args.only)) continue
-    if (alone && !pairs.starling) continue
+    if (!args.only.split(',').some(part => name.includes(part))) continue
+    // Over QUIC a connection has as many streams as the other side permits, which are fewer.
+    if (alone && (!pairs.starling || args.transport === 'quic')) continue
+    if (args.transport === 'quic' && name.startsWith('connections')) pairs.js = await connected(js, security)
     const asked = Object.entries(pairs).filter(([kind]) => !alone || kind === 'starling')
     const runs = Object.fromEntries(asked.map(([kind, pair]) => [kind, () => run(pair)]))
-    if (yardstick && pairs.starling) runs.bare = () => yardstick(pairs.starling, security)
+    if (yardstick && pairs.starling && args.transport !== 'quic') runs.bare = () => yardstick(pairs.starling, security)
     const samples = Object.fromEntries(Object.keys(runs).map(kind => [kind, []]))
-    const warmUp = kind => warmUps[kind] ?? 1
+    const warmUp = kind => Number(args['warm-ups'] ?? warmUps[kind] ?? 1)
     for (let repetition = -Math.max(...Object.keys(runs).map(warmUp)); repetition < REPETITIONS; repetition++) {
       for (const [kind, once] of Object.entries(runs)) {
         if (repetition < -warmUp(kind)) continue

@@ -64,6 +64,18 @@ async function whole (listener, since, bytes) {
 
 const LISTEN = { tcp: '/tcp/0', ws: '/tcp/0/ws', wss: '/tcp/0/tls/ws', quic: '/udp/0/quic-v1' }
 
+/** js-libp2p allows itself one ping at a time, and its connection monitor pings every ten seconds. */
+async function pinged (from, peer, count) {
+  for (let tries = 0; ; tries++) {
+    try {
+      return await from.call('ping', { peer, count })
+    } catch (error) {
+      if (tries === 20 || !/Too many outbound/.test(error.message)) throw error
+      await new Promise(resolve => setTimeout(resolve, 500))
+    }
+  }
+}
+
 /**
  * What either kind does as the dialer and as the listener, each with its own limits.
  * @param pem the certificate for wss
@@ -82,17 +94,7 @@ export async function eitherWay (title, dialing, listening, transport, pem, chec
   if (!await named('connected', connect)) return
   for (const [from, to] of [[dialer, listener], [listener, dialer]]) {
     const peer = to.peerId
-    await named(`ping by the ${from.name} (${from.kind})`, async () => {
-      const ping = () => from.call('ping', { peer, count: 3 })
-      try {
-        await ping()
-      } catch (error) {
-        // js-libp2p allows itself one ping at a time, and its connection monitor pings every ten seconds.
-        if (!/Too many outbound/.test(error.message)) throw error
-        await new Promise(resolve => setTimeout(resolve, 500))
-        await ping()
-      }
-    })
+    await named(`ping by the ${from.name} (${from.kind})`, () => pinged(from, peer, 3))
     await named(`30 streams at once by the ${from.name}`, async () => {
       const streams = async (...within) => {
         const { same } = await from.call('parallel', { peer, streams: 30, bytes: 50_000 }, ...within)
@@ -102,7 +104,9 @@ export async function eitherWay (title, dialing, listening, transport, pem, chec
       try {
         await streams(15_000)
       } catch (error) {
-        if (!/are over$/.test(error.message)) throw error
+        // js-libp2p's monitor ends a connection on which its ping waits behind that stream.
+        if (!/are over$|was aborted$|no connection to/.test(error.message)) throw error
+        if (!/are over$/.test(error.message)) await connect().catch(() => {}) // It may still be there.
         await streams()
         return 'at the second attempt: an end of a stream was lost, which QUIC\'s library forgets now and then'
       }
@@ -124,7 +128,7 @@ export async function eitherWay (title, dialing, listening, transport, pem, chec
     const address = listener.addrs[0].replace(/\/p2p\/[^/]+$/, '')
     const again = await listening('listener', { ...both, listen: [address] }).ready()
     await dialer.call('dial', { addr: address })
-    await dialer.call('ping', { peer: again.peerId })
+    await pinged(dialer, again.peerId)
   })
 }
 

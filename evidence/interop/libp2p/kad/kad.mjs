@@ -96,7 +96,7 @@ await check('./starling find: a peer of js-libp2p', async () => {
   require(code === 0 && lines[0].peerId === js.peerIds[5] && lines[0].addresses.includes(js.addrs[5]), JSON.stringify(lines) + err)
 })
 await check('./starling provide and find: by way of js-libp2p', async () => {
-  const provided = await command('provide', CONTENT, '--once', '--bootstrap', js.addrs[1])
+  const provided = await command('provide', CONTENT, '--once', '--announce', starling.addrs[0].replace(/\/p2p\/.*/, ''), '--bootstrap', js.addrs[1])
   require(provided.code === 0 && provided.lines[0].holders >= HOSTS, JSON.stringify(provided))
   const { code, lines, err } = await command('find', CONTENT, '--bootstrap', js.addrs[8])
   require(code === 0 && lines[0].event === 'provider', JSON.stringify(lines) + err)

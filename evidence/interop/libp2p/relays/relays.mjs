@@ -127,7 +127,7 @@ for (const middle of KINDS) {
     const { peerId } = await atHome('one', 'starling', by)
     const { out, err } = await starling('two', ['ping', peerId, '--bootstrap', by, '-n', '8', '--interval', '500ms', '--json'])
     const summary = JSON.parse(out.toString().trim().split('\n').at(-1) || '{}')
-    require(summary.path === 'direct' && summary.method === 'tcp-open', `${JSON.stringify(summary)} ${err}`)
+    require(summary.path === 'direct' && ['tcp-open', 'punched'].includes(summary.method), `${JSON.stringify(summary)} ${err}`)
     return `relayed after ${Math.round(summary.relayedMs)} ms, directly after ${Math.round(summary.directMs)} ms`
   })
 }

@@ -30,6 +30,14 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "writes to stdout, which may block, for loops that may not"),
             new Exemption(
+                    "testbed.lab.Crew",
+                    Forbidden.EXECUTORS,
+                    "waits for other machines' answers, which virtual threads would hear only when a run here ends"),
+            new Exemption(
+                    "compute.EngineMain",
+                    Forbidden.EXECUTORS,
+                    "the process of a program has one thread, whose stack is as large as programs may need"),
+            new Exemption(
                     "identity.ChaCha20Poly1305",
                     Forbidden.THREADS,
                     "a cipher object for each thread, which every message sets up anew: no outcome depends on the thread"),

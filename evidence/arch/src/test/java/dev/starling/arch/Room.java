@@ -3,6 +3,7 @@ package dev.starling.arch;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,68 +13,49 @@ import java.util.stream.Stream;
  * are part of the public API's signatures (addresses, keys, configurations), so whoever sees {@link #PEER} sees both.
  */
 enum Room {
-    CORE(List.of("core", "encoding", "identity", "tables", "text"), List.of("org.bouncycastle", "javax.crypto")),
-    PROTOCOLS(
-            List.of(
-                    "srp",
-                    "nat",
-                    "secure",
-                    "mux",
-                    "swarm",
-                    "peerstore",
-                    "resources",
-                    "ping",
-                    "identify",
-                    "perf",
-                    "kad",
-                    "gossipsub",
-                    "relay",
-                    "rendezvous",
-                    "dcutr",
-                    "autonat",
-                    "discovery",
-                    "document",
-                    "doors",
-                    "naming",
-                    "snapshot",
-                    "stun",
-                    "turn"),
-            List.of("tools.jackson.core", "javax.xml.stream", "java.xml")),
-    OVERLAYS(List.of("epidemic", "membership", "tree", "gnutella", "napster", "swarming", "reputation"), List.of()),
-    PEER(List.of("peer", "reach", "topics", "dht", "documents"), List.of()),
-    NET(List.of("net"), List.of("*")),
-    SIM(List.of("sim"), List.of()),
-    TRACE(List.of("trace"), List.of("*")),
-    PROGRAMS(List.of("programs"), List.of()),
-    /** Its experiments keep the package that they were released in. */
-    LAB(List.of("lab", "testbed.lab"), List.of("org.knowm.xchart", "java.desktop")),
-    TESTBED(List.of("testbed"), List.of("*")),
-    APPS(List.of("cli", "chat", "files", "volunteer"), List.of("*"));
+    CORE("org.bouncycastle", "javax.crypto"),
+    PROTOCOLS("tools.jackson.core", "javax.xml.stream", "java.xml"),
+    OVERLAYS,
+    PEER,
+    NET("*"),
+    SIM,
+    TRACE("*"),
+    PROGRAMS,
+    /** Other people's programs, in a process of their own. */
+    COMPUTE("com.dylibso.chicory"),
+    /** Its experiments keep the package that they were released in, inside the testbed's. */
+    LAB("org.knowm.xchart", "java.desktop"),
+    /** The laboratory's runs on several machines; nobody else sees Hazelcast. */
+    CLUSTER("com.hazelcast"),
+    TESTBED("*"),
+    APPS("*");
 
     /** The rooms in which machines live: nothing there knows of any world. */
     static final Set<Room> MACHINES = EnumSet.of(CORE, PROTOCOLS, OVERLAYS);
 
+    /** The outermost packages below the root: those of the module that has the room's name. */
     private final List<String> packages;
     /** Package prefixes of other people's code, beside the JDK and the annotations; a star for any. */
     final List<String> libraries;
 
-    Room(List<String> packages, List<String> libraries) {
-        this.packages = packages;
-        this.libraries = libraries;
+    Room(String... libraries) {
+        packages = Sources.packages(name().toLowerCase(Locale.ROOT));
+        this.libraries = List.of(libraries);
     }
 
     /** Whom this room may import, beside itself. */
     Set<Room> mayImport() {
         return switch (this) {
-            case CORE -> EnumSet.noneOf(Room.class);
+            case CORE, COMPUTE -> EnumSet.noneOf(Room.class);
             case PROTOCOLS, TRACE -> EnumSet.of(CORE);
             case OVERLAYS, PEER -> EnumSet.of(PROTOCOLS, CORE);
             case NET, SIM -> EnumSet.of(PEER, PROTOCOLS, CORE);
-            case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, PROTOCOLS, CORE);
+            case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
+            case CLUSTER -> EnumSet.of(LAB, CORE);
             case TESTBED -> EnumSet.of(PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
             // Each world in one class only, which another rule checks.
-            case APPS -> EnumSet.of(PEER, PROGRAMS, LAB, TESTBED, TRACE, PROTOCOLS, CORE, NET, SIM);
+            case APPS -> EnumSet.of(PEER, PROGRAMS, COMPUTE, LAB, CLUSTER, TESTBED, TRACE, PROTOCOLS, CORE, NET, SIM);
         };
     }
 

@@ -202,8 +202,8 @@ final class Rules {
     }
 
     /**
-     * Packages that were released with a circle: their signatures name each other. Each of these counts as one, so that the circle grows
-     * no further.
+     * Packages around a circle that was released: what applications set and what worlds implement name each other in their signatures,
+     * and what came since belongs to one of the two sides. Each group counts as one package, so that the circle grows no further.
      */
     private static final Map<String, String> RELEASED_TOGETHER = Map.of(
             "peer.host", "peer",

@@ -44,6 +44,19 @@ final class Sources {
         return modules;
     }
 
+    /** The outermost packages that a module ships classes in, without the root's name. */
+    static List<String> packages(String module) {
+        Path root = REPOSITORY.resolve(module).resolve("src/main/java/dev/starling");
+        List<String> packages = new ArrayList<>();
+        for (Path file : java(root)) {
+            String name = root.relativize(file.getParent()).toString().replace('/', '.');
+            if (packages.stream().noneMatch(outer -> (name + ".").startsWith(outer + "."))) {
+                packages.add(name);
+            }
+        }
+        return packages;
+    }
+
     private static List<Path> folders(Path parent) {
         try (Stream<Path> entries = Files.list(parent)) {
             return entries.filter(Files::isDirectory).sorted().toList();

@@ -79,6 +79,7 @@ final class Chromium implements AutoCloseable {
         });
         page.onRequest(request -> {
             if (!request.url().startsWith("http://localhost:")
+                    && !request.url().startsWith("file:")
                     && !request.url().startsWith("blob:")
                     && !request.url().startsWith("data:")) {
                 complaints.add("a request leaves the origin: " + request.url());

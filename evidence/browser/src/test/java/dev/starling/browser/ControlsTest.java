@@ -133,7 +133,8 @@ final class ControlsTest {
             page.fill("#parts", "0-4 | 6-12");
             press(page, "partition");
             comesTrue(page, testbed, "a partition", overview -> !overview.cut().isEmpty());
-            page.waitForFunction("() => starling.network().word(0) === 'cut'");
+            // Two halves stand apart.
+            page.waitForFunction("() => starling.network().place(12).x - starling.network().place(0).x > 100");
             Chromium.sees(page, "#cuts", "partition");
             press(page, "heal");
             comesTrue(page, testbed, "nothing cut", overview -> overview.cut().isEmpty());
@@ -195,6 +196,21 @@ final class ControlsTest {
     }
 
     @Test
+    void a_command_that_waits_is_given_up_in_the_log() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(8, "ring", 4)) {
+            Page page = open(chromium, testbed);
+            page.click("#pause");
+            comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
+            press(page, "ping");
+            page.click(".under-way .give-up");
+            logs(page, "given up; what it has begun goes on");
+            assertThat(page.locator(".under-way").count()).isZero();
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void another_seed_and_a_shared_run() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(6, "ring", 5)) {
@@ -207,7 +223,7 @@ final class ControlsTest {
             assertThat(page.inputValue("#share-file")).contains("\"seed\":5", "cut 1 2");
             String link = page.inputValue("#share-link");
             var download = page.waitForDownload(() -> page.click("#save-file"));
-            assertThat(download.suggestedFilename()).isEqualTo("starling-5.run");
+            assertThat(download.suggestedFilename()).isEqualTo("starling-5.jsonl");
             page.click("#dialog-share [data-close]");
 
             page.fill("#seed", "6");
@@ -262,6 +278,31 @@ final class ControlsTest {
     }
 
     @Test
+    void a_message_is_watched_as_it_spreads_and_the_numbers_agree() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(20, "random:3", 6)) {
+            Page page = open(chromium, testbed);
+            press(page, "publish");
+            page.waitForFunction("() => starling.network().word(0) === 'publisher'");
+            page.waitForFunction("() => document.getElementById('spread-text').textContent.includes('19 of 19')");
+            page.waitForFunction(
+                    "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");
+            logs(page, "received by 19 of 19");
+            // Time passes as before, and each number is that of the testbed.
+            comesTrue(page, testbed, "speed 1", overview -> overview.clock().speed() == 1);
+            MainJob.Summary summary = testbed.live().fresh().join().summary();
+            page.waitForFunction(
+                    "([published, delivered, links]) => { const s = starling.store.summary; const items = [...starling.store.items.values()];"
+                            + " return s.published === published && s.delivered === delivered && s.links === links"
+                            + " && items.length === published && items.reduce((sum, item) => sum + item.delivered, 0) === delivered; }",
+                    List.of(summary.published(), summary.delivered(), summary.links()));
+            page.click("#spread-end");
+            assertThat(page.evaluate("() => starling.network().word(0)")).isEqualTo("healthy");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void keys_do_what_the_buttons_do() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(6, "full", 8)) {
@@ -296,7 +337,26 @@ final class ControlsTest {
             page.waitForSelector("#peer:has-text('Peer 1')");
             page.keyboard().press("t");
             assertThat(page.getAttribute("html", "data-theme")).isEqualTo("light");
+            // Whoever clicks has the keys of the page again.
+            press(page, "publish");
+            logs(page, "received by 6 of 6");
+            page.keyboard().press(" ");
+            comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
+            assertThat(testbed.live().overview().summary().published()).isEqualTo(2);
+            page.keyboard().press("r");
+            page.click("#copy-link");
+            assertThat((boolean) page.evaluate("() => document.getElementById('toast').matches(':popover-open')"))
+                    .as("above the dialog")
+                    .isTrue();
+            page.keyboard().press("Escape");
+            page.waitForFunction("() => !document.querySelector('dialog[open]')");
             page.keyboard().press("g");
+            for (int i = 0; i < 4; i++) {
+                page.keyboard().press("Tab");
+                assertThat((boolean) page.evaluate("() => document.activeElement.closest('#tour-step') !== null"))
+                        .as("the tour keeps the keys")
+                        .isTrue();
+            }
             for (int step = 1; step <= 6; step++) {
                 assertThat(page.textContent("#tour-count")).isEqualTo(step + " of 6");
                 page.click("#tour-next");

@@ -9,19 +9,23 @@ import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.web.JobSnapshots;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Screenshots of each view, dark, light and narrow; nothing complains, and nothing hangs over the edge. */
+/** Screenshots of each view, in both themes and three widths; nothing complains, and nothing hangs over the edge. */
 final class LooksTest {
     private static final String[] VIEWS = {"network", "spacetime", "traces", "snapshots", "charts"};
 
     @Test
-    void every_view_looks_right_dark_light_and_narrow() {
+    void every_view_looks_right_in_both_themes_and_three_widths() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(40, "random:3", 7)) {
-            shoot(chromium, testbed, "dark", 1440, 900, ColorScheme.DARK);
-            shoot(chromium, testbed, "light", 1440, 900, ColorScheme.LIGHT);
-            shoot(chromium, testbed, "narrow", 390, 844, ColorScheme.DARK);
+            for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+                String name = scheme.name().toLowerCase(Locale.ROOT);
+                shoot(chromium, testbed, name, 1440, 900, scheme);
+                shoot(chromium, testbed, name + "-tablet", 820, 1180, scheme);
+                shoot(chromium, testbed, name + "-narrow", 390, 844, scheme);
+            }
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -35,16 +39,13 @@ final class LooksTest {
             Page page = chromium.page(1280, 760, ColorScheme.DARK);
             page.navigate(testbed.page().url());
             page.waitForFunction("() => starling.network().nodes.length >= 36");
-            page.waitForTimeout(6000);
-            testbed.live().submit("cut 3 4").join();
-            testbed.live().submit("ping 0 7").join();
-            testbed.live().submit("speed 0.2").join();
-            var published = testbed.live().submit("publish 12 the flock moves as one");
-            page.waitForFunction("() => starling.network().flying > 8");
-            page.waitForTimeout(250);
+            page.waitForTimeout(9000);
+            page.fill("#a", "12");
+            page.fill("#text", "the flock moves as one");
+            page.click("aside [data-command=publish]");
+            page.waitForFunction("() => / (2[0-9]) of 35/.test(document.getElementById('spread-text').textContent)");
+            page.waitForTimeout(300);
             Chromium.screenshot(page, "readme");
-            testbed.live().submit("speed max").join();
-            published.join();
             assertThat(chromium.complaints()).isEmpty();
         }
     }

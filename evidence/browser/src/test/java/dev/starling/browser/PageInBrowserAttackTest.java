@@ -131,7 +131,7 @@ final class PageInBrowserAttackTest {
             page.waitForFunction("() => document.querySelectorAll('#tr-list button').length === 9");
             for (int i = 0; i < 9; i++) {
                 page.locator("#tr-list button").nth(i).click();
-                page.waitForSelector("#tr-detail h3");
+                page.waitForSelector("#tr-detail h2");
             }
             page.click("#share");
             page.waitForSelector("#dialog-share[open]");

@@ -5,11 +5,16 @@ import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.live.Moment;
 import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.scenario.Recording;
+import dev.starling.testbed.scenario.Scenario;
+import dev.starling.testbed.scenario.ScenarioFile;
+import dev.starling.testbed.scenario.ScenarioLibrary;
+import dev.starling.testbed.scenario.ScenarioWatch;
 import dev.starling.testbed.web.JobSnapshots;
 import dev.starling.testbed.web.PageServer;
 import dev.starling.testbed.web.RunInfo;
@@ -21,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,6 +44,9 @@ final class Testbed implements AutoCloseable, Runs {
     private volatile boolean ended;
     private volatile RunPlan current;
     private volatile LiveTestbed live;
+    private final AtomicReference<Scenario> nextScenario = new AtomicReference<>();
+    private volatile Scenario scenario;
+    private volatile ScenarioWatch watch;
 
     private Testbed(RunPlan first, Function<LiveTestbed, SnapshotSource> snapshots) {
         this.snapshots = snapshots;
@@ -82,13 +91,19 @@ final class Testbed implements AutoCloseable, Runs {
 
     private void run(RunPlan file) throws IOException {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
+        Scenario played = nextScenario.getAndSet(null);
+        scenario = played;
+        watch = played == null ? null : new ScenarioWatch(played, log);
         try (World world = file.simulated() ? SimulatedWorld.seeded(file.seed()) : RealWorld.open();
-                MainJob job = MainJob.of(world, settings(file), (step, done, of) -> {}, log)) {
+                MainJob job = MainJob.of(
+                        world, played == null ? settings(file) : played.settings(true), (step, done, of) -> {}, log)) {
             job.start();
-            if (file.peers() <= 1000) {
-                job.pingAround();
+            if (played == null) {
+                if (file.peers() <= 1000) {
+                    job.pingAround();
+                }
+                job.publish(0, "hello from peer 0");
             }
-            job.publish(0, "hello from peer 0");
             LiveTestbed testbed = new LiveTestbed(world, job, log, 1, this::record);
             testbed.script(file.controls());
             synchronized (this) {
@@ -144,6 +159,30 @@ final class Testbed implements AutoCloseable, Runs {
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public Optional<String> play(String name) {
+        Scenario wanted = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
+        nextScenario.set(wanted);
+        next.set(new RunPlan(true, wanted.seed(), wanted.peers(), wanted.topology(), wanted.transport(), List.of()));
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Scenario> scenario() {
+        return Optional.ofNullable(scenario);
+    }
+
+    @Override
+    public Map<String, Verdict> checks() {
+        ScenarioWatch asked = watch;
+        LiveTestbed testbed = live;
+        return asked == null
+                ? Map.of()
+                : testbed.ask(job -> asked.verdicts(
+                                Duration.ofNanos(testbed.overview().timeNs()), job))
+                        .join();
     }
 
     @Override

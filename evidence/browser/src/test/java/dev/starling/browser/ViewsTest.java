@@ -13,6 +13,7 @@ import dev.starling.testbed.web.JobSnapshots;
 import dev.starling.testbed.web.SnapshotSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,9 @@ final class ViewsTest {
                 Testbed testbed = Testbed.simulated(8, "ring", 2)) {
             Page page = open(chromium, testbed);
             obey(testbed, "pause");
+            // The talk among neighbours is hidden at first.
+            page.evaluate(
+                    "() => document.querySelectorAll('#kinds [aria-pressed=false]').forEach(kind => kind.click())");
             page.click("#tab-spacetime");
             int sent = (int) testbed.live().log().since(0, Integer.MAX_VALUE).observations().stream()
                     .filter(Observation.Sent.class::isInstance)
@@ -76,6 +80,9 @@ final class ViewsTest {
             page.selectOption("#st-cut", "own");
             page.waitForFunction(
                     "() => document.getElementById('st-status').textContent.includes('the cut is consistent')");
+            page.focus("#st-canvas");
+            page.keyboard().press("Enter");
+            assertThat(page.evaluate("() => starling.spacetime().bent.join()")).isEqualTo("0");
             // Bend it so that a message's arrival lies before the cut and its sending behind it.
             page.click("#st-in");
             page.click("#st-in");
@@ -139,7 +146,7 @@ final class ViewsTest {
             page.waitForSelector("svg.tree");
             List<Object> names = new ArrayList<>((List<?>) page.evaluate(
                     "() => [...document.querySelectorAll('svg.tree g > text')].map(text => text.firstChild.data)"));
-            assertThat(names.stream().map(String::valueOf).filter(name -> !name.startsWith("-")))
+            assertThat(names.stream().map(String::valueOf).filter(name -> !name.startsWith("seed")))
                     .hasSize(16)
                     .startsWith("4")
                     .doesNotHaveDuplicates();
@@ -189,7 +196,8 @@ final class ViewsTest {
             page.click("#tab-spacetime");
             page.waitForFunction("() => document.getElementById('st-cut').options.length === 3");
             page.selectOption("#st-cut", "s7");
-            page.waitForFunction("() => document.getElementById('st-status').textContent.includes('the cut is')");
+            page.waitForFunction(
+                    "() => document.getElementById('st-status').textContent.includes('the snapshot is consistent')");
             Chromium.screenshot(page, "view-spacetime-snapshot");
             assertThat(chromium.complaints()).isEmpty();
         }
@@ -206,6 +214,10 @@ final class ViewsTest {
             page.click("#tab-snapshots");
             page.waitForSelector("#sn-detail .verdicts");
             Chromium.sees(page, "#sn-detail", "✓ consistent", "✓ conserved");
+            taken.recordedNs()
+                    .values()
+                    .forEach(timeNs -> Chromium.sees(
+                            page, "#sn-detail table", String.format(Locale.ROOT, "%.3f s", timeNs / 1e9)));
             assertThat(page.locator("#sn-detail table tbody tr").count())
                     .isGreaterThanOrEqualTo(taken.report().processes().size());
             Chromium.screenshot(page, "view-snapshots-taken");
@@ -215,8 +227,7 @@ final class ViewsTest {
                     "#st-cut",
                     page.evaluate("() => document.getElementById('st-cut').options[2].value")
                             .toString());
-            page.waitForFunction("() => document.getElementById('st-status').textContent.includes('the cut is')");
-            Chromium.sees(page, "#st-status", "the cut is consistent");
+            Chromium.sees(page, "#st-status", "the snapshot is consistent");
             Chromium.screenshot(page, "view-spacetime-taken");
             assertThat(chromium.complaints()).isEmpty();
         }
@@ -238,6 +249,11 @@ final class ViewsTest {
             page.waitForFunction("() => [...document.querySelectorAll('.chart')].every(box =>"
                     + " box.querySelector('canvas').clientHeight <= box.clientHeight)");
             Chromium.screenshot(page, "view-charts");
+            page.setViewportSize(1920, 1000);
+            assertThat(page.evaluate("() => new Set([...document.querySelectorAll('.grid figure')].map("
+                            + "figure => figure.getBoundingClientRect().x)).size"))
+                    .as("two and two")
+                    .isEqualTo(2);
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -271,7 +287,8 @@ final class ViewsTest {
                     page.mouse().move(500, 500);
                     double ms = msPerStep(page, 60);
                     System.out.printf(
-                            "network: %d peers, %.0f ms a frame while zooming, software rendering%n", peers, ms);
+                            "network: %d peers, %.0f ms a step of zoom, %.0f frames a second meanwhile, software rendering%n",
+                            peers, ms, framesPerSecond(page));
                     assertThat(ms).isLessThan(peers == 1000 ? 120 : 1200);
                     Chromium.screenshot(page, "view-network-" + peers);
                     page.context().close();
@@ -295,8 +312,22 @@ final class ViewsTest {
                     }
                   }
                   take({ ...structuredClone({ run: { ...store.run, topology: 'random:3', peers: n } }), type: 'all', generation: store.generation,
-                    forms: store.forms, timeNs: store.timeNs, clock: { ...store.clock }, missed: 0, peers, links, cut: [], drops: {}, summary: store.summary });
+                    forms: store.forms, timeNs: store.timeNs, clock: { ...store.clock }, missed: 0, next: 0, sinceNs: 0, peers, links, cut: [], drops: {}, summary: store.summary });
                 }""", peers);
+    }
+
+    /** While the view moves in every frame. */
+    private static double framesPerSecond(Page page) {
+        return ((Number) page.evaluate("""
+                () => new Promise(done => {
+                  const canvas = document.getElementById('net-moving'), box = canvas.getBoundingClientRect(), began = performance.now();
+                  let frames = 0;
+                  const frame = () => {
+                    canvas.dispatchEvent(new WheelEvent('wheel', { deltaY: ++frames % 20 < 10 ? 40 : -40, clientX: box.x + 400, clientY: box.y + 300, cancelable: true }));
+                    performance.now() - began < 3000 ? requestAnimationFrame(frame) : done(frames / 3);
+                  };
+                  requestAnimationFrame(frame);
+                })""")).doubleValue();
     }
 
     /**

@@ -18,6 +18,10 @@ final class Dials {
     private static final int DELAY_US_MAX = 6_000;
     /** Now and then there is time enough. */
     private static final int LONG_DELAY_US_MAX = 200_000;
+    /** And some are waited for, however slow the machine is. */
+    private static final int PATIENT_ONE_IN = 50;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final Peer[] peers;
     private final List<Multiaddr> bad;
@@ -49,6 +53,11 @@ final class Dials {
 
     private void once(RandomGenerator random) {
         Peer client = peers[1 + random.nextInt(peers.length - 1)];
+        if (random.nextInt(PATIENT_ONE_IN) == 0) {
+            List<Multiaddr> good = peers[0].addresses();
+            count(dial(client, List.of(good.get(random.nextInt(good.size()))), PATIENCE));
+            return;
+        }
         List<Multiaddr> to = to(random);
         Duration later = Duration.ofNanos(
                 1000L * (1 + random.nextInt(random.nextInt(8) == 0 ? LONG_DELAY_US_MAX : DELAY_US_MAX)));

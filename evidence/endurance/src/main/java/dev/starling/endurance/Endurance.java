@@ -89,6 +89,15 @@ final class Endurance {
             settle(peers, before.sockets());
             Remains after = Remains.of(peers);
             Checks.say("after:  %s", summary(after));
+            if (after.descriptors() > before.descriptors() || after.platformThreads() > before.platformThreads()) {
+                // A thread that is made when it is first needed, with its descriptors, is no leak: that would grow again.
+                Checks.say("once more, since there are more threads or descriptors: %s", platformThreads());
+                before = after;
+                use(peers, refusers, settings.connects(), settings.dials(), 3);
+                settle(peers, before.sockets());
+                after = Remains.of(peers);
+                Checks.say("after:  %s", summary(after));
+            }
             compare(before, after);
             counters(peers);
             long began = System.nanoTime();
@@ -248,6 +257,13 @@ final class Endurance {
                 && Remains.livingVirtualThreads().isEmpty());
     }
 
+    private static List<String> platformThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .sorted()
+                .toList();
+    }
+
     private static long count(Peer peer, String name) {
         return peer.status().counters().getOrDefault(name, 0L);
     }
@@ -298,11 +314,13 @@ final class Endurance {
                 "no platform thread is left: %d, %d before",
                 after.platformThreads(),
                 before.platformThreads());
-        checks.check(
-                after.virtualThreads().isEmpty(), "no virtual thread is left%s", Growth.text(after.virtualThreads()));
+        List<String> threads = new ArrayList<>(after.virtualThreads());
+        before.virtualThreads().forEach(threads::remove);
+        checks.check(threads.isEmpty(), "no virtual thread is left%s", Growth.text(threads));
         List<String> grown = Growth.of(before.collections(), after.collections(), 0);
         // Not a map of what exists but of names of counters: a reason that occurs for the first time.
-        grown.removeIf(line -> line.startsWith("[].streamHost.counts "));
+        grown.removeIf(line ->
+                line.startsWith("[].streamHost.counts ") || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
         checks.check(
                 grown.isEmpty(),
                 "no collection of any peer has an entry more than before, of %d looked at%s",

@@ -1,0 +1,108 @@
+package dev.starling.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** What a teacher takes along: pictures, a run as one file, two runs side by side. */
+final class HallTest {
+    private static final Path KEPT = Path.of("target/kept");
+
+    private static Page open(Chromium chromium, Testbed testbed) {
+        Page page = chromium.page(1440, 900, ColorScheme.DARK);
+        page.navigate(testbed.page().url());
+        page.waitForFunction("() => starling.network().nodes.length >= 16");
+        return page;
+    }
+
+    private static Path save(Page page, String button, String name) {
+        Download download = page.waitForDownload(() -> page.click(button));
+        Path path = KEPT.resolve(name);
+        download.saveAs(path);
+        return path;
+    }
+
+    @Test
+    void a_run_is_one_file_that_plays_by_itself_and_views_are_pictures() throws IOException {
+        try (Chromium chromium = Chromium.start()) {
+            Path run;
+            String said;
+            try (Testbed testbed = Testbed.simulated(16, "random:3", 3)) {
+                Page page = open(chromium, testbed);
+                testbed.live().submit("publish 2 take me along").join();
+                page.waitForFunction(
+                        "() => / 15 of 15 after/.test(document.getElementById('spread-text').textContent)");
+                said = page.textContent("#spread-text");
+                page.click("#hall");
+                assertThat(Files.readString(save(page, "#save-svg", "network.svg")))
+                        .startsWith("<svg")
+                        .contains(">seed 1</text>", ">15</text>");
+                assertThat(Files.size(save(page, "#save-png", "network.png"))).isGreaterThan(10_000);
+                run = save(page, "#save-page", "run.html");
+                page.click("#dialog-hall [data-close]");
+                page.click("#tab-traces");
+                page.waitForSelector("#tr-detail svg");
+                page.click("#hall");
+                assertThat(Files.size(save(page, "#save-png", "waterfall.png"))).isGreaterThan(10_000);
+                page.close();
+            }
+            // The testbed has ended.
+            Page alone = chromium.page(1440, 900, ColorScheme.LIGHT);
+            alone.navigate(run.toUri().toString());
+            alone.waitForFunction("() => window.starling && starling.network().nodes.length >= 16");
+            assertThat(alone.textContent("#connection")).isEqualTo("a saved run");
+            alone.click("#tl-play");
+            alone.waitForFunction("() => / 1?[1-9] of 15/.test(document.getElementById('spread-text').textContent)");
+            alone.evaluate("() => starling.travel(1e18)");
+            assertThat(alone.textContent("#spread-text")).isEqualTo(said);
+            for (String view : new String[] {"spacetime", "traces", "snapshots", "charts"}) {
+                alone.click("#tab-" + view);
+                alone.waitForTimeout(400);
+            }
+            alone.waitForFunction("() => starling.charts().delay[0].data.length >= 2");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void what_loss_costs_is_seen_side_by_side() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(16, "random:3", 3)) {
+            Page page = open(chromium, testbed);
+            page.setDefaultTimeout(60_000);
+            // The chosen peer, who would have published.
+            testbed.live().submit("kill 0").join();
+            page.click("#compare");
+            page.click("#compare-loss");
+            page.waitForURL("**/compare.html");
+            Chromium.sees(page, "#numbers", "14 of 14");
+            assertThat(page.textContent("#left-which")).contains("loss 0 %", "loss 30 %");
+            page.waitForTimeout(2000);
+            Chromium.screenshot(page, "compare");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_flood_and_a_tree_stand_side_by_side_at_one_press() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(16, "random:3", 3)) {
+            Page page = open(chromium, testbed);
+            page.setDefaultTimeout(60_000);
+            page.click("#compare");
+            page.click("#compare-tree");
+            page.waitForURL("**/compare.html");
+            Chromium.sees(page, "#numbers", "15 of 15");
+            assertThat(page.textContent("#left-which")).contains("a flood", "a tree");
+            Chromium.screenshot(page, "compare-tree");
+            assertThat(Axe.findings(page, "compare")).isEmpty();
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package dev.starling.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Lessons as a newcomer follows them: what a caption says was to be seen is there, beside it and slowly enough. */
+final class LessonsTest {
+    private static Page begin(Chromium chromium, Testbed testbed, String lesson) {
+        Page page = chromium.page(1440, 900, ColorScheme.DARK);
+        page.setDefaultTimeout(60_000);
+        page.navigate(testbed.page().url());
+        page.waitForFunction("() => starling.network().nodes.length >= 4");
+        page.click("#learn");
+        page.click("[aria-label='Play " + lesson + "']");
+        page.waitForSelector("#caption-title:has-text('1 of')");
+        return page;
+    }
+
+    /** Does what the caption asks for, and reads what there was to be seen. */
+    private static String act(Page page, String button) {
+        page.click("#caption-buttons button:has-text('" + button + "')");
+        page.waitForSelector(
+                "#caption-buttons button:has-text('Go on')", new Page.WaitForSelectorOptions().setTimeout(60_000));
+        assertThat((boolean)
+                        page.evaluate("() => { const box = id => document.getElementById(id).getBoundingClientRect();"
+                                + " const picture = document.querySelector('main > section:not([hidden])').getBoundingClientRect();"
+                                + " return picture.height > 300 && picture.bottom <= box('caption').top; }"))
+                .as("the picture is beside the caption")
+                .isTrue();
+        return page.textContent("#caption-text");
+    }
+
+    private static void goOn(Page page) {
+        page.click("#caption-buttons button:has-text('Go on')");
+    }
+
+    private static void heldAtTheEnd(Page page, int checks) {
+        goOn(page);
+        page.waitForFunction(
+                "checks => document.querySelectorAll('#caption-checks .verdict:not(.no)').length === checks", checks);
+        assertThat(page.locator("#caption-checks .no").count()).isZero();
+    }
+
+    @Test
+    void a_message_spreads_slowly_enough_to_be_watched() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            Page page = begin(chromium, testbed, "lesson-spreading");
+            page.evaluate(
+                    "() => { globalThis.had = new Set(); setInterval(() =>"
+                            + " had.add([...Array(40).keys()].filter(i => /^hop/.test(starling.network().word(i))).length), 50); }");
+            act(page, "Let peer 0 say hello");
+            assertThat((int) page.evaluate("() => had.size"))
+                    .as("pictures between nobody and everybody")
+                    .isGreaterThan(6);
+            assertThat(page.textContent("#spread-text")).containsPattern("39 of 39 after .* over up to [4-7] hops");
+            goOn(page);
+            act(page, "Let peer 20 answer");
+            goOn(page);
+            act(page, "Make it a ring");
+            assertThat(page.isVisible("#spread"))
+                    .as("the way of a message that went over other links")
+                    .isFalse();
+            goOn(page);
+            assertThat(act(page, "Let peer 0 speak again")).contains("twenty hops");
+            assertThat(page.textContent("#spread-text")).contains("39 of 39", "over up to 20 hops");
+            Chromium.sees(page, "#legend", "hop 7: 2", "hop 8 or more: 25");
+            heldAtTheEnd(page, 3);
+            assertThat(testbed.live().overview().clock().speed()).isEqualTo(1);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void who_has_missed_a_message_is_seen_to_get_it() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            Page page = begin(chromium, testbed, "lesson-halves");
+            act(page, "Cut the cable");
+            goOn(page);
+            act(page, "Let peer 0 speak");
+            assertThat(page.textContent("#spread-text")).contains("9 of 19");
+            assertThat(words(page, 10, 20)).containsOnly("not yet");
+            goOn(page);
+            act(page, "Mend the cable");
+            // The last one may have to ask for it.
+            Chromium.sees(page, "#spread-text", "19 of 19");
+            page.waitForFunction(
+                    "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");
+            Chromium.sees(page, "#log", "received by 9 of 19, by now 19 of 19");
+            goOn(page);
+            act(page, "Let peer 10 speak");
+            assertThat(page.textContent("#log")).as("what nobody has asked for").doesNotContain("speed");
+            heldAtTheEnd(page, 4);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void everybody_has_a_message_that_was_lost_on_many_ways() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            Page page = begin(chromium, testbed, "lesson-loss");
+            act(page, "Let peer 0 speak");
+            goOn(page);
+            act(page, "Lose three of ten");
+            goOn(page);
+            assertThat(act(page, "Let peer 0 speak again")).contains("still everybody has it");
+            Chromium.sees(page, "#spread-text", "“can you hear me” has reached 19 of 19");
+            goOn(page);
+            act(page, "Make the links good again");
+            heldAtTheEnd(page, 2);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_cross_that_nobody_covers_is_where_each_seed_was() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            Page page = begin(chromium, testbed, "lesson-seeds");
+            act(page, "Let peer 0 speak");
+            goOn(page);
+            assertThat(act(page, "Kill the first seed")).contains("A grey cross is where it was");
+            crossesAreSeen(page, 1);
+            goOn(page);
+            act(page, "Kill the second seed");
+            crossesAreSeen(page, 2);
+            goOn(page);
+            act(page, "Let peer 0 speak again");
+            goOn(page);
+            act(page, "Let somebody new come in");
+            crossesAreSeen(page, 2);
+            heldAtTheEnd(page, 3);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    private static void crossesAreSeen(Page page, int crosses) {
+        page.waitForTimeout(1500);
+        assertThat(page.evaluate("""
+                        () => {
+                          const { ghosts, nodes, place } = starling.network();
+                          const far = (one, other) => Math.hypot(one.x - other.x, one.y - other.y);
+                          return ghosts.filter(ghost => nodes.every(node => far(place(ghost), place(node)) > 14)).length;
+                        }""")).isEqualTo(crosses);
+    }
+
+    private static List<String> words(Page page, int from, int to) {
+        List<String> words = new ArrayList<>();
+        for (int peer = from; peer < to; peer++) {
+            words.add(String.valueOf(page.evaluate("peer => starling.network().word(peer)", peer)));
+        }
+        return words;
+    }
+
+    @Test
+    void a_cut_is_right_as_the_snapshot_has_it_and_wrong_when_it_is_drawn_so() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            Page page = begin(chromium, testbed, "lesson-snapshot");
+            act(page, "Take a snapshot");
+            Chromium.sees(page, "#sn-detail", "conserved: 6000 of 6000");
+            goOn(page);
+            act(page, "Stop time");
+            page.waitForFunction("() => document.getElementById('st-cut').options.length === 3");
+            page.selectOption(
+                    "#st-cut",
+                    page.evaluate("() => document.getElementById('st-cut').options[2].value")
+                            .toString());
+            Chromium.sees(page, "#st-status", "the snapshot is consistent");
+            goOn(page);
+            page.selectOption("#st-cut", "own");
+            page.waitForTimeout(300);
+            // As the caption says: behind the tip of an arrow that begins to the right of the cut.
+            page.evaluate("""
+                    () => {
+                      const { messages, message, from, to, point } = starling.spacetime();
+                      const all = [...Array(messages).keys()].map(message);
+                      const one = all.find(each => each.state === 1 && each.from >= 0 && each.to >= 0
+                        && each.sent > (from + to) / 2 && each.end < to - (to - from) / 50);
+                      const { x, y } = point(one.to, one.end + (to - from) / 100);
+                      const canvas = document.getElementById('st-canvas');
+                      const box = canvas.getBoundingClientRect();
+                      for (const type of ['pointerdown', 'pointerup']) {
+                        canvas.dispatchEvent(new PointerEvent(type, { clientX: box.x + x, clientY: box.y + y, pointerId: 1, bubbles: true }));
+                      }
+                    }""");
+            Chromium.sees(page, "#st-status", "the cut is inconsistent");
+            act(page, "Let time go on");
+            heldAtTheEnd(page, 2);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+}

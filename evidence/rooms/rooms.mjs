@@ -1,0 +1,219 @@
+import fs from 'node:fs'
+import { createRequire } from 'node:module'
+import { build } from 'esbuild'
+import WebSocket from 'ws'
+import { WebsocketProvider } from 'y-websocket'
+import * as Y from 'yjs'
+import { check, complaints, equal, finish, page, peers, site, sleep, starling, until } from './tools.mjs'
+
+const HOSTILE = '<img src=x onerror="window.ran=1"><script>window.ran=1</script>'
+const people = one => one.evaluate(() => starlingRoom.people.size)
+const allSee = (pages, count) => Promise.all(pages.map(one => until(`a page sees ${count}`, async () => (await people(one)) === count)))
+
+await check('two pages at two peers and a terminal are in one room', async () => {
+  const [first, second] = await peers(2, 'kitchen')
+  const ann = await page(first.url, { width: 1440, height: 900 }), ben = await page(second.url, { width: 820, height: 1100, scheme: 'dark' })
+  await allSee([ann, ben], 2)
+  const chat = starling('chat', 'kitchen', '--name', 'cas', '--bootstrap', second.peer)
+  await chat.event('joined')
+  chat.child.stdin.write('soup is ready\n')
+  await ben.fill('#line', 'coming')
+  await ben.press('#line', 'Enter')
+  await chat.event('message', line => line.text === 'coming')
+  await until('the terminal is heard', async () => (await ann.locator('#lines').textContent()).includes('soup is ready'))
+  await ann.fill('#text', 'Bread and soup')
+  await until('the text arrives', async () => (await ben.inputValue('#text')) === 'Bread and soup')
+  await ben.locator('#text').press('End')
+  await ben.locator('#text').pressSequentially(' 😀')
+  await until('and back', async () => (await ann.inputValue('#text')) === 'Bread and soup 😀')
+  const board = await ann.locator('#board').boundingBox()
+  await ann.mouse.move(board.x + 80, board.y + 90)
+  await ann.mouse.down()
+  for (let i = 0; i < 50; i++) await ann.mouse.move(board.x + 80 + i * 8, board.y + 150 + 60 * Math.sin(i / 5))
+  await ann.mouse.up()
+  await until('the drawing arrives', () => ben.evaluate(async () => (await starlingRoom.document()).getArray('board').length > 0))
+  await ben.locator('#text').blur()
+  await ben.mouse.move(300, 400)
+  await ben.mouse.move(320, 430)
+  await ben.keyboard.press('/')
+  await ben.keyboard.type('look here')
+  await until('what is said at a cursor arrives', () => ann.evaluate(() => [...starlingRoom.people.values()].some(state => state.chat === 'look here')))
+  await sleep(500)
+  await ann.screenshot({ path: 'target/light.png' })
+  await ben.screenshot({ path: 'target/dark.png' })
+  const narrow = await page(first.url, { width: 390, height: 844, scheme: 'dark' })
+  await allSee([narrow], 3)
+  await sleep(500)
+  await narrow.screenshot({ path: 'target/narrow.png' })
+  equal(await narrow.evaluate(() => document.documentElement.scrollWidth > innerWidth), false, 'it hangs over the edge')
+})
+
+await check('hostile names and messages stay text', async () => {
+  const [first] = await peers(1, 'den')
+  const ann = await page(first.url), ben = await page(first.url)
+  await allSee([ann, ben], 2)
+  await ben.fill('#name', HOSTILE)
+  await ben.press('#name', 'Enter')
+  await ben.evaluate(text => { starlingRoom.show({ chat: text }); starlingRoom.say(text) }, HOSTILE)
+  const doc = new Y.Doc(), provider = new WebsocketProvider(first.origin.replace('http', 'ws'), 'den', doc, { WebSocketPolyfill: WebSocket, disableBc: true })
+  provider.awareness.setLocalState({ user: { name: { toString: 1 }, color: 'red;background:url(http://127.0.0.1/)' }, chat: [HOSTILE] })
+  doc.getArray('chat').push([{ from: HOSTILE, text: HOSTILE, at: 'never' }, 7, { text: null }])
+  doc.getArray('board').push([[HOSTILE, 1, 2, 3, 4], 'x', [1, 2, 3, 4, null]])
+  await until('it arrives', async () => (await ann.locator('#lines li').count()) === 2 && (await people(ann)) === 3)
+  const late = await page(first.url)
+  await until('a newcomer has it', async () => (await late.locator('#lines li').count()) === 2)
+  await sleep(300)
+  for (const one of [ann, ben, late]) equal(await one.evaluate(() => [window.ran ?? 0, document.querySelectorAll('img[src=x], #lines script').length]), [0, 0], 'what ran')
+  equal((await ann.locator('#lines').textContent()).includes('<img src=x'), true, 'the text is shown')
+  provider.destroy()
+  await until('who has left is gone', async () => (await people(ann)) === 3)
+  equal(complaints, [], 'complaints')
+})
+
+await check('a secret keeps others out, and a page can ask for it', async () => {
+  fs.writeFileSync('target/secret', 'only we\n')
+  const [first] = await peers(1, 'den', '--secret-file', 'target/secret')
+  const ann = await page(first.url), eve = await page(`${first.origin}/den`)
+  await until('she is in', () => ann.evaluate(() => starlingRoom.connected))
+  await eve.waitForSelector('#locked[open]')
+  equal(await eve.evaluate(() => starlingRoom.connected), false, 'she is in without the secret')
+  await eve.fill('#password', 'only we')
+  await eve.press('#password', 'Enter')
+  await allSee([ann, eve], 2)
+})
+
+const bundle = async (entry, format = 'esm') => (await build({ stdin: { contents: entry, resolveDir: '.' }, bundle: true, format, write: false, logLevel: 'error' })).outputFiles[0].text
+
+await check('an editor from npm (Quill with y-websocket) at two peers, beside Node', async () => {
+  const editor = await site({})
+  const [first, second] = await peers(2, 'lobby', '--origin', editor.origin)
+  editor.files['/'] = ['text/html', '<!doctype html><meta charset="utf-8"><div id="editor"></div><script type="module" src="/editor.js"></script>']
+  editor.files['/editor.js'] = ['text/javascript', await bundle(`
+    import Quill from 'quill'
+    import { QuillBinding } from 'y-quill'
+    import { WebsocketProvider } from 'y-websocket'
+    import * as Y from 'yjs'
+    const doc = new Y.Doc(), provider = new WebsocketProvider(new URL(location).searchParams.get('at'), 'the plan', doc)
+    const quill = new Quill('#editor')
+    window.binding = new QuillBinding(doc.getText('quill'), quill, provider.awareness)
+    Object.assign(window, { doc, provider, quill })`)]
+  const at = peer => peer.origin.replace('http', 'ws')
+  const ann = await page(`${editor.origin}/?at=${at(first)}`), ben = await page(`${editor.origin}/?at=${at(second)}`)
+  await until('both are synced', async () => (await ann.evaluate(() => provider.synced)) && ben.evaluate(() => provider.synced))
+  await ann.locator('.ql-editor').pressSequentially('Hello from ')
+  await until('it arrives', async () => (await ben.evaluate(() => quill.getText())).includes('Hello from'))
+  await ben.evaluate(() => { quill.insertText(11, 'Quill', { bold: true }, 'user') })
+  const doc = new Y.Doc(), provider = new WebsocketProvider(at(second), 'the plan', doc, { WebSocketPolyfill: WebSocket, disableBc: true })
+  await until('Node has the format', () => JSON.stringify(doc.getText('quill').toDelta()).includes('{"insert":"Quill","attributes":{"bold":true}}'))
+  await until('all three see each other', async () => provider.awareness.getStates().size === 3 && (await ann.evaluate(() => provider.awareness.getStates().size)) === 3)
+  provider.destroy()
+  await until('Node is gone', async () => (await ann.evaluate(() => provider.awareness.getStates().size)) === 2)
+  await until('both editors have the same', async () => (await ann.evaluate(() => doc.getText('quill').toString())) === (await ben.evaluate(() => doc.getText('quill').toString())))
+})
+
+await check('cursor-chat from npm by the signalling of two peers', async () => {
+  const file = name => fs.readFileSync(createRequire(import.meta.url).resolve('cursor-chat').replace(/dist\/.*/, `dist/${name}`))
+  const chat = await site({})
+  const [first, second] = await peers(2, 'lobby', '--origin', chat.origin)
+  chat.files['/cursor-chat.js'] = ['text/javascript', file('cursor-chat.es.js')]
+  chat.files['/style.css'] = ['text/css', file('style.css')]
+  chat.files['/'] = ['text/html', `<!doctype html><meta charset="utf-8"><link rel="stylesheet" href="/style.css">
+    <div id="cursor-chat-layer"><input type="text" id="cursor-chat-box"></div>
+    <script type="module">import { initCursorChat } from '/cursor-chat.js'
+    initCursorChat('den', { signallingServers: [new URL(location).searchParams.get('at')], color: '#123456' })
+    window.ready = true</script>`]
+  // simple-peer asks public servers by default, and cursor-chat has no option against it.
+  const before = () => { const Real = RTCPeerConnection; window.RTCPeerConnection = function (config, ...rest) { return new Real({ ...config, iceServers: [] }, ...rest) } }
+  const open = peer => page(`${chat.origin}/?at=${peer.origin.replace('http', 'ws')}`, { before })
+  const ann = await open(first), ben = await open(second)
+  const cursors = one => one.evaluate(() => document.querySelectorAll('#cursor-chat-layer .cursor').length)
+  await until('ben sees a cursor', async () => {
+    await ann.mouse.move(100 + Math.random() * 300, 100 + Math.random() * 300)
+    return (await cursors(ben)) === 1
+  }, 60000)
+  await ann.keyboard.press('/')
+  await ann.keyboard.type('hi', { delay: 100 })
+  await until('ben reads it', () => ben.evaluate(() => document.querySelector('.chat')?.textContent === 'hi'))
+})
+
+await check("y-webrtc from npm over the TURN server of 'starling seed', which the rooms' peers offer", async () => {
+  const seed = starling('seed', '--listen', '127.0.0.1:0', '--stun-listen', '127.0.0.1:3478', '--turn')
+  const { turn } = await seed.event('listening')
+  const editor = await site({}), ice = `turn:${turn.username}:${turn.credential}@${turn.urls[0].replace('turn:', '')}`
+  const [first, second] = await peers(2, 'lobby', '--origin', editor.origin, '--ice', ice)
+  editor.files['/'] = ['text/html', '<!doctype html><meta charset="utf-8"><script type="module" src="/editor.js"></script>']
+  editor.files['/editor.js'] = ['text/javascript', await bundle(`
+    import { WebrtcProvider } from 'y-webrtc'
+    import * as Y from 'yjs'
+    const at = new URL(location).searchParams.get('at')
+    const iceServers = await (await fetch(at + '/-/ice.json')).json()
+    // By the relay alone, as between two networks that let nothing in.
+    const config = { iceServers, iceTransportPolicy: 'relay' }
+    const doc = new Y.Doc(), provider = new WebrtcProvider('the plan', doc, { signaling: [at.replace('http', 'ws')], password: 'ours', peerOpts: { config } })
+    Object.assign(window, { doc, provider, ways: () => Promise.all([...provider.room.webrtcConns.values()].map(async ({ peer }) => {
+      const all = await peer._pc.getStats()
+      return [...all.values()].filter(one => one.type === 'local-candidate').map(one => one.candidateType)
+    })) })`)]
+  const ann = await page(`${editor.origin}/?at=${first.origin}`), ben = await page(`${editor.origin}/?at=${second.origin}`)
+  for (const one of [ann, ben]) await until('the page is there', () => one.evaluate(() => Boolean(window.doc)))
+  await ann.evaluate(() => { doc.getText('t').insert(0, 'relayed') })
+  await until('the text arrives', () => ben.evaluate(() => doc.getText('t').toString() === 'relayed'), 60000)
+  const kinds = new Set((await ben.evaluate(() => ways())).flat())
+  equal([...kinds], ['relay'], 'the ways')
+})
+
+await check("cursors on a page of somebody else's, if its site is allowed", async () => {
+  const [blog, eve] = [await site({}), await site({})]
+  const [first] = await peers(1, 'blog', '--origin', blog.origin)
+  const html = ['text/html', `<!doctype html><title>A blog</title><h1>A blog</h1><script type="module" src="${first.origin}/-/cursors.js?room=blog"></script>`]
+  blog.files['/'] = eve.files['/'] = html
+  const ann = await page(blog.origin), ben = await page(first.url), stranger = await page(eve.origin)
+  await allSee([ann, ben], 2)
+  await ann.mouse.move(200, 200)
+  await ann.mouse.move(240, 260)
+  await until("ben sees ann's cursor", () => ben.evaluate(() => document.querySelector('html > div').shadowRoot.querySelectorAll('.cursor:not(.new)').length === 1))
+  equal(await stranger.evaluate(() => starlingRoom.connected), false, 'a stranger is in')
+  equal(first.notes.includes(`a page of ${eve.origin} wants to come in`), true, 'it is said')
+})
+
+await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {
+  const PAGES = 20, MOVES = 80, EVERY_MS = 100
+  const serving = await peers(5, 'crowd')
+  const pages = []
+  for (let i = 0; i < PAGES; i++) pages.push(await page(serving[i % 5].url, { width: 500, height: 400 }))
+  await allSee(pages, PAGES)
+  // Each says where it is, with its number and a count in place of the pointer's; the clock is one for all.
+  await Promise.all(pages.map((one, number) => one.evaluate(([number, moves, everyMs]) => {
+    const now = () => performance.timeOrigin + performance.now()
+    Object.assign(window, { sent: [], got: [] })
+    starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[4], now()]))
+    const move = () => {
+      sent.push(now())
+      starlingRoom.glimpse(0, 0, number, 0, sent.length - 1)
+      if (sent.length < moves) setTimeout(move, everyMs)
+    }
+    setTimeout(move, 1000 + Math.random() * everyMs)
+  }, [number, MOVES, EVERY_MS])))
+  await until('the last place of each has come to all', async () => {
+    const seen = await Promise.all(pages.map(one => one.evaluate(last => new Set(got.filter(([, count]) => count === last).map(([from]) => from)).size, MOVES - 1)))
+    return seen.every(count => count === PAGES - 1)
+  }, 60000)
+  const all = await Promise.all(pages.map(one => one.evaluate(() => ({ sent, got }))))
+  const ways = all.flatMap(({ got }) => got.map(([from, count, ms]) => ms - all[from].sent[count])).sort((a, b) => a - b)
+  const part = share => `${ways[Math.floor(share * (ways.length - 1))].toFixed(1)} ms`
+  const edit = (one, word) => one.evaluate(async text => { (await starlingRoom.document()).getText('text').insert(0, text) }, word)
+  await Promise.all(pages.map((one, number) => edit(one, `a${number} `)))
+  serving[1].kill()
+  await Promise.all(pages.map((one, number) => edit(one, `b${number} `)))
+  const words = async one => (await one.inputValue('#text')).trim().split(' ').sort().join(' ')
+  const wanted = pages.flatMap((_, number) => [`a${number}`, `b${number}`]).sort().join(' ')
+  const killed = Date.now()
+  await until('all have every edit', async () => (await Promise.all(pages.map(words))).every(text => text === wanted), 60000)
+  await until('all are there', async () => (await Promise.all(pages.map(people))).every(count => count === PAGES), 60000)
+  const healed = Date.now() - killed
+  await pages[7].context().close()
+  await allSee(pages.filter((_, number) => number !== 7), PAGES - 1)
+  return `a cursor's way: p50 ${part(0.5)}, p95 ${part(0.95)}, ${((100 * ways.length) / (PAGES * (PAGES - 1) * MOVES)).toFixed(0)} % of the places came, others were overtaken; all equal ${healed} ms after the kill`
+})
+
+await finish()

@@ -1,0 +1,130 @@
+// Peers, browsers and checks for rooms.mjs.
+import { spawn } from 'node:child_process'
+import http from 'node:http'
+import { createInterface } from 'node:readline'
+import { chromium } from 'playwright-core'
+
+const counts = { passed: 0, failed: 0 }
+const filter = process.argv[1].endsWith('/rooms.mjs') ? (process.argv[2] ?? '') : ''
+const running = new Set()
+
+/** Runs a check with what it opens, which is closed again. */
+export async function check(name, body) {
+  if (!name.includes(filter)) return
+  const began = Date.now()
+  try {
+    const more = await body()
+    counts.passed++
+    console.log(`ok    ${name}${more ? `: ${more}` : ''} (${((Date.now() - began) / 1000).toFixed(1)} s)`)
+  } catch (error) {
+    counts.failed++
+    console.log(`FAIL  ${name}: ${error.message.split('\n').slice(0, 3).join(' ')}`)
+  } finally {
+    await endAll()
+  }
+}
+
+async function endAll() {
+  for (const end of [...running].reverse()) await end()
+  running.clear()
+}
+
+export async function finish() {
+  await endAll()
+  await browser?.close()
+  console.log(`${counts.passed} passed, ${counts.failed} failed, 0 skipped`)
+  process.exit(counts.failed ? 1 : 0)
+}
+
+export const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
+
+export async function until(what, condition, ms = 30000) {
+  for (const end = Date.now() + ms; ; await sleep(50)) {
+    const now = await condition()
+    if (now) return now
+    if (Date.now() > end) throw new Error(`gave up waiting: ${what}`)
+  }
+}
+
+export const equal = (actual, expected, what) => {
+  const [a, b] = [JSON.stringify(actual), JSON.stringify(expected)]
+  if (a !== b) throw new Error(`${what}: ${a} instead of ${b}`)
+}
+
+/** A command that goes on; its events are the lines of JSON it prints. */
+export function starling(...args) {
+  const child = spawn(process.env.STARLING, [...args, '--json'], { stdio: ['pipe', 'pipe', 'pipe'] })
+  const one = { events: [], notes: '', child, kill: () => child.kill('SIGKILL') }
+  child.stderr.on('data', text => { one.notes += text })
+  createInterface({ input: child.stdout }).on('line', line => one.events.push(JSON.parse(line)))
+  child.once('close', (code, signal) => { one.ended = `ended with ${code ?? signal}` })
+  one.event = async (name, accepts = () => true) => {
+    try {
+      return await until(`${args[0]} says ${name}`, () => {
+        const found = one.events.find(event => event.event === name && accepts(event))
+        if (!found && one.ended) throw new Error(`${args[0]} ${one.ended} before it said ${name}`)
+        return found
+      })
+    } catch (error) {
+      throw new Error(`${error.message} (${one.notes.trim().replaceAll('\n', '; ')})`)
+    }
+  }
+  running.add(async () => {
+    child.kill('SIGTERM')
+    await until('a command ends', () => child.exitCode !== null || child.signalCode !== null, 10000).catch(() => child.kill('SIGKILL'))
+  })
+  return one
+}
+
+/** Peers that serve rooms; each knows the first. */
+export async function peers(count, room, ...more) {
+  const all = []
+  for (let i = 0; i < count; i++) {
+    const one = starling('cursors', room, '--host', '127.0.0.1', '--port', '0', ...(i ? ['--bootstrap', all[0].peer] : []), ...more)
+    all.push(Object.assign(one, await one.event('page')))
+    one.origin = new URL(one.url).origin
+  }
+  return all
+}
+
+let browser = null
+export const complaints = []
+
+/** A page in a profile of its own. */
+export async function page(url, { width = 900, height = 640, scheme = 'light', before } = {}) {
+  browser ??= await chromium.launch({
+    executablePath: process.env.CHROMIUM,
+    args: [
+      ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
+      '--disable-dev-shm-usage',
+      // WebRTC by loopback, which is all there is.
+      '--allow-loopback-in-peer-connection',
+      '--disable-features=WebRtcHideLocalIpsWithMdns',
+    ],
+  })
+  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, permissions: ['microphone', 'camera'] })
+  running.add(() => context.close())
+  const opened = await context.newPage()
+  opened.on('pageerror', error => complaints.push(error.message))
+  opened.on('dialog', dialog => {
+    complaints.push(`dialog: ${dialog.message()}`)
+    dialog.dismiss()
+  })
+  if (before) await opened.addInitScript(before)
+  await opened.goto(url)
+  return opened
+}
+
+/** A server for pages that are none of Starling's. */
+export async function site(files) {
+  const server = http.createServer((request, answer) => {
+    const [type, body] = files[new URL(request.url, 'http://x').pathname] ?? ['text/plain', '']
+    answer.writeHead(200, { 'Content-Type': type }).end(body)
+  })
+  await new Promise(resolve => server.listen(0, '127.0.0.1', resolve))
+  running.add(() => {
+    server.closeAllConnections()
+    server.close()
+  })
+  return { origin: `http://127.0.0.1:${server.address().port}`, files }
+}

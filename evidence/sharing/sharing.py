@@ -1,0 +1,314 @@
+"""The checks of ./run, and the other programs."""
+import filecmp, json, os, re, shutil, signal, subprocess, sys, tempfile, threading, time
+
+STARLING = os.environ['STARLING']
+FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
+PATIENCE = 60
+MIB = 1 << 20
+counts = {'passed': 0, 'failed': 0, 'skipped': 0}
+folder = tempfile.mkdtemp(prefix='sharing')
+running = []
+
+
+def start(*command, **more):
+    process = subprocess.Popen(command, **{'stdin': subprocess.DEVNULL, **more})
+    running.append(process)
+    return process
+
+
+def end_all():
+    for process in running:
+        process.terminate()
+    for process in running:
+        try:
+            process.wait(10)
+        except subprocess.TimeoutExpired:
+            process.kill()
+    running.clear()
+
+
+def check(name, body, needs=None):
+    if FILTER not in name:
+        return
+    if needs and not os.path.exists(os.environ.get(needs, '')):
+        counts['skipped'] += 1
+        print(f'skip  {name}: {needs} does not name it', flush=True)
+        return
+    began = time.monotonic()
+    place = tempfile.mkdtemp(dir=folder)
+    try:
+        body(place)
+        counts['passed'] += 1
+        print(f'ok    {name} ({time.monotonic() - began:.1f} s)', flush=True)
+    except Exception as error:
+        counts['failed'] += 1
+        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
+    finally:
+        end_all()
+
+
+def until(what, condition, seconds=PATIENCE):
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            raise TimeoutError(f'gave up waiting: {what}')
+        time.sleep(0.05)
+
+
+class Starling:
+    """A command that goes on; its events are the lines of JSON that it prints."""
+
+    def __init__(self, *arguments):
+        self.events, self.notes = [], []
+        self.process = start(STARLING, *arguments, '--json',
+                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        threading.Thread(target=self.read, daemon=True).start()
+        threading.Thread(target=lambda: self.notes.extend(self.process.stderr), daemon=True).start()
+
+    def read(self):
+        for line in self.process.stdout:
+            self.events.append(json.loads(line))
+
+    def type(self, line):
+        self.process.stdin.write(line + '\n')
+        self.process.stdin.flush()
+
+    def event(self, name, seconds=PATIENCE, fits=lambda event: True):
+        def found():
+            return next((event for event in self.events if event['event'] == name and fits(event)), None)
+        def over():
+            if self.process.poll() is not None and not found():
+                time.sleep(0.2)
+                if not found():
+                    raise RuntimeError(f'it ended with {self.process.returncode}: {"".join(self.notes).strip()}')
+            return found()
+        try:
+            until(f'starling says {name}', over, seconds)
+        except TimeoutError as error:
+            raise TimeoutError(f'{error}; it has said {self.events} {"".join(self.notes).strip()}') from None
+        return found()
+
+
+def shared(place, name, bytes_=3 * MIB + 17):
+    """A folder with one file of that name."""
+    os.makedirs(place, exist_ok=True)
+    with open(os.path.join(place, name), 'wb') as out:
+        out.write(os.urandom(bytes_))
+    return place
+
+
+def once(place, *arguments):
+    """A command that searches, fetches the first file and ends; where it is."""
+    ended = subprocess.run([STARLING, *arguments, '--get', '--json', '--output', place],
+                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE)
+    events = [json.loads(line) for line in ended.stdout.splitlines()]
+    received = next((event for event in events if event['event'] == 'received'), None)
+    if ended.returncode != 0 or not received:
+        raise RuntimeError(f'it ended with {ended.returncode}: {ended.stderr.strip()} {events}')
+    return received
+
+
+def same(received, original):
+    if not filecmp.cmp(received['path'], original, shallow=False):
+        raise AssertionError(f'{received["path"]} is not {original}')
+
+
+# ---- Gnutella
+
+def gnutella(*arguments):
+    return Starling('gnutella', *arguments)
+
+
+def hub(port=6346):
+    made = gnutella('--listen', f'81.2.3.1:{port}')
+    made.event('listening')
+    return made
+
+
+def leaf(address, *arguments):
+    made = gnutella('--listen', f'{address}:6346', '--connect', '81.2.3.1:6346', *arguments)
+    made.event('neighbour')
+    return made
+
+
+def among_leaves(place):
+    hub()
+    leaf('81.2.3.2', shared(place + '/music', 'Nocturne für Anna.ogg'))
+    time.sleep(1)
+    received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'nocturne fur')
+    same(received, place + '/music/Nocturne für Anna.ogg')
+    if not received['checked']:
+        raise AssertionError('the digest was not checked')
+
+
+def behind_a_firewall(place):
+    hub()
+    # The firewall: whoever connects to its address reaches nobody, since it says another one.
+    leaf('81.2.3.2', shared(place + '/music', 'etude.ogg'), '--firewalled')
+    time.sleep(1)
+    received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'etude')
+    same(received, place + '/music/etude.ogg')
+
+
+def goes_on(place):
+    """Both ends are killed half-way; the file is fetched to its end by the same command."""
+    hub()
+    original = shared(place + '/music', 'long.ogg', 600 * MIB) + '/long.ogg'
+    leaf('81.2.3.2', place + '/music')
+    time.sleep(1)
+    command = ['gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'long', '--get', '--output', place]
+    first = start(STARLING, *command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    part = place + '/long.ogg.part'
+    until('a part', lambda: os.path.exists(part) and os.path.exists(part + '.has') and os.path.getsize(part + '.has') > 40)
+    first.send_signal(signal.SIGKILL)
+    first.wait()
+    if os.path.exists(place + '/long.ogg'):
+        raise AssertionError('it was there before it could be killed')
+    ended = subprocess.run([STARLING, *command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE)
+    if ended.returncode != 0 or 'goes on' not in ended.stderr:
+        raise AssertionError(f'it ended with {ended.returncode}: {ended.stderr}')
+    same({'path': place + '/long.ogg'}, original)
+
+
+def protocol_04(place):
+    first = gnutella('--role', 'servent', '--listen', '81.2.3.1:6346')
+    first.event('listening')
+    second = gnutella(shared(place + '/music', 'old.ogg'), '--role', 'servent', '--listen', '81.2.3.2:6346', '--connect', '81.2.3.1:6346')
+    second.event('neighbour')
+    received = once(place, 'gnutella', '--role', 'servent', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'old')
+    same(received, place + '/music/old.ogg')
+
+
+def gtk(place, address, ultrapeer, files):
+    home = place + '/gtk'
+    os.makedirs(home)
+    with open(home + '/config_gnet', 'w') as out:
+        out.write(f'''listen_port = 6346
+forced_local_ip = "{address}"
+force_local_ip = TRUE
+bind_to_forced_local_ip = TRUE
+configured_peermode = {2 if ultrapeer else 0}
+allow_firewalled_ultra = TRUE
+enable_upnp = FALSE
+enable_natpmp = FALSE
+enable_shell = TRUE
+enable_local_socket = TRUE
+online_mode = TRUE
+shared_dirs = "{files}"
+''')
+    # It refuses to run as root, which this namespace makes of everybody.
+    user = ['unshare', '-U', '--map-user=1000', 'env', 'GTK_GNUTELLA_DIR=' + home, 'HOME=' + home]
+    program = os.environ['STARLING_GTK_GNUTELLA']
+    log = open(place + '/gtk.log', 'w')
+    start(*user, program, '--topless', '--no-dbus', '--no-supervise', '--no-restart', stdout=log, stderr=log)
+
+    def shell(*lines):
+        try:
+            return subprocess.run([*user, program, '--shell'], input='\n'.join([*lines, 'quit', '']), capture_output=True,
+                                  text=True, errors='replace', timeout=5).stdout
+        except subprocess.TimeoutExpired:
+            return ''
+    until('gtk-gnutella listens', lambda: '6346' in shell('status'), 90)
+    return shell
+
+
+def gtk_above(place):
+    """gtk-gnutella relays: what it shares is found and fetched, it fetches ours, and it passes on a request to connect."""
+    shell = gtk(place, '81.2.3.4', True, shared(place + '/theirs', 'polonaise.ogg'))
+    owner = gnutella(shared(place + '/ours', 'barcarolle.ogg'), '--listen', '81.2.3.4:6347', '--connect', '81.2.3.4:6346', '--firewalled')
+    program = owner.event('neighbour')['program']
+    if 'gtk-gnutella' not in program:
+        raise AssertionError(f'the neighbour is {program}')
+    until('gtk-gnutella shares its file', lambda: 'Shares 1 file' in shell('status'))
+    time.sleep(20)
+    # It knows its neighbours by address and port; here they all come from one address.
+    seeker = ['gnutella', '--listen', '81.2.3.4:6348', '--connect', '81.2.3.4:6346', '--search']
+    same(once(place, *seeker, 'polonaise'), place + '/theirs/polonaise.ogg')
+    same(once(place, *seeker, 'barcarolle'), place + '/ours/barcarolle.ogg')
+    other = gnutella(shared(place + '/more', 'mazurka.ogg'), '--listen', '81.2.3.2:6346')
+    other.event('listening')
+    shell('download add http://81.2.3.2:6346/get/1/mazurka.ogg')
+
+    def fetched():
+        return [f'{at}/mazurka.ogg' for at, _, files in os.walk(place + '/gtk') if 'mazurka.ogg' in files]
+    until('gtk-gnutella has fetched our file', fetched)
+    until('it is whole', lambda: filecmp.cmp(fetched()[0], place + '/more/mazurka.ogg', shallow=False))
+
+
+def gtk_below(place):
+    """gtk-gnutella is a leaf of ours, with the settings that it brings."""
+    hub()
+    shell = gtk(place, '81.2.3.4', False, shared(place + '/theirs', 'waltz.ogg'))
+    shell('node add 81.2.3.1:6346')
+    until('it is a leaf of ours', lambda: 'Starling' in shell('nodes'))
+    until('gtk-gnutella shares its file', lambda: 'Shares 1 file' in shell('status'))
+    time.sleep(20)
+    received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'waltz')
+    same(received, place + '/theirs/waltz.ogg')
+
+
+def bun(place):
+    """GnutellaBun finds and fetches our file, and we fetch its."""
+    hub()
+    leaf('81.2.3.2', shared(place + '/music', 'moonlight.ogg'))
+    shared(place + '/bun/downloads', 'sunrise.ogg')
+    run = [os.environ.get('STARLING_BUN', 'bun'), 'run', 'bin/gnutella.ts']
+    where = os.environ['STARLING_GNUTELLABUN']
+    config = place + '/bun/config.json'
+    subprocess.run([*run, 'init', '--config', config], cwd=where, check=True, stdout=subprocess.DEVNULL)
+    with open(config) as text:
+        settings = json.load(text)
+    settings['config'].update(listen_ip='81.2.3.5', advertised_ip='81.2.3.5', gwebcache_urls=[])
+    with open(config, 'w') as out:
+        json.dump(settings, out)
+    steps = ['sleep 2', 'connect 81.2.3.1:6346', 'sleep 3', 'query moonlight', 'sleep 4', 'results', 'download 1', 'sleep 30', 'quit']
+    start(*run, 'run', '--config', config, *[word for step in steps for word in ('--exec', step)], cwd=where, stdout=subprocess.DEVNULL)
+    theirs = place + '/bun/downloads/moonlight.ogg'
+    until('GnutellaBun has fetched our file', lambda: os.path.exists(theirs) and os.path.getsize(theirs) == 3 * MIB + 17)
+    same({'path': theirs}, place + '/music/moonlight.ogg')
+    received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'sunrise')
+    same(received, place + '/bun/downloads/sunrise.ogg')
+
+
+# ---- Napster
+
+def napster(place, server):
+    owner = Starling('napster', shared(place + '/music', 'Nocturne (für Anna).mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'anna')
+    owner.event('joined')
+    firewalled = Starling('napster', shared(place + '/hidden', 'etude.mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'berta', '--firewalled')
+    firewalled.event('joined')
+    time.sleep(0.5)
+    seeker = ['napster', '--server', server, '--listen', '81.2.3.1:0', '--search']
+    same(once(place, *seeker, 'nocturne anna'), place + '/music/Nocturne (für Anna).mp3')
+    same(once(place, *seeker, 'etude'), place + '/hidden/etude.mp3')
+
+
+def our_server(place):
+    server = Starling('napster', '--serve', '--listen', '81.2.3.1:8888')
+    server.event('listening')
+    napster(place, '81.2.3.1:8888')
+
+
+def opennap(place):
+    for name in ['users', 'channels', 'servers', 'filter', 'motd']:
+        open(f'{place}/{name}', 'w').close()
+    with open(place + '/config', 'w') as out:
+        out.write(f'server_ports 8888\nlisten_addr 81.2.3.1\nconfig_dir {place}\n')
+    start('unshare', '-U', '--map-user=1000', os.environ['STARLING_OPENNAP'], '-c', place + '/config',
+          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    time.sleep(1)
+    napster(place, '81.2.3.1:8888')
+
+
+check('Gnutella: two leaves of an ultrapeer, links deflated, the digest checked', among_leaves)
+check('Gnutella: whoever cannot be reached brings the file', behind_a_firewall)
+check('Gnutella: after kill -9 the same command goes on', goes_on)
+check('Gnutella: servents of protocol 0.4', protocol_04)
+check('Gnutella: below gtk-gnutella', gtk_above, 'STARLING_GTK_GNUTELLA')
+check('Gnutella: above gtk-gnutella', gtk_below, 'STARLING_GTK_GNUTELLA')
+check('Gnutella: beside GnutellaBun', bun, 'STARLING_GNUTELLABUN')
+check('Napster: our server, one owner of two reachable', our_server)
+check('Napster: opennap as the server', opennap, 'STARLING_OPENNAP')
+shutil.rmtree(folder, ignore_errors=True)
+print(f'{counts["passed"]} passed, {counts["failed"]} failed, {counts["skipped"]} skipped')
+sys.exit(1 if counts['failed'] else 0)

@@ -1,0 +1,112 @@
+"""The measurements of ./bench."""
+import filecmp, os, shutil, statistics, subprocess, sys, tempfile, threading, time
+
+STARLING = os.environ['STARLING']
+MIB = int(sys.argv[1]) if len(sys.argv) > 1 else 1024
+REPETITIONS = int(sys.argv[2]) if len(sys.argv) > 2 else 3
+# By uTP libtorrent is slow.
+UTP_MIB = min(MIB, 64)
+PATIENCE = 120
+folder = tempfile.mkdtemp(dir='/dev/shm')
+source = f'{folder}/file'
+
+PEER = '''
+import libtorrent, sys, time
+at, torrent, place, utp, *peers = sys.argv[1:]
+utp = utp == 'utp'
+session = libtorrent.session({
+    'listen_interfaces': f'{at}:50000', 'outgoing_interfaces': at, 'enable_dht': False, 'enable_lsd': False, 'enable_upnp': False,
+    'enable_natpmp': False, 'enable_outgoing_utp': utp, 'enable_incoming_utp': utp, 'enable_outgoing_tcp': not utp, 'enable_incoming_tcp': not utp})
+wanted = libtorrent.add_torrent_params()
+wanted.ti, wanted.save_path = libtorrent.torrent_info(torrent), place
+wanted.flags &= ~libtorrent.torrent_flags.auto_managed & ~libtorrent.torrent_flags.paused
+handle = session.add_torrent(wanted)
+for peer in peers:
+    handle.connect_peer((peer, 50000))
+while not handle.status().is_seeding:
+    time.sleep(0.01)
+print('whole', flush=True)
+if not peers:
+    time.sleep(1000)
+'''
+
+
+def libtorrent(at, place, *peers, utp=''):
+    return ['/usr/bin/python3', '-c', PEER, at, f'{source}.torrent', place, utp, *peers]
+
+
+def starling(at, place, *peers, utp=''):
+    common = [f'{source}.torrent', '--host', at, '--port', '50000', '--no-dht', '--private', '--json']
+    return [STARLING, 'torrent', 'get', '--output', place, *[one for peer in peers for one in ('--peer', f'{peer}:50000')], *common] \
+        if peers else [STARLING, 'torrent', 'seed', '--files', source, *common]
+
+
+def run(program, seeds, peer_program=None, utp=''):
+    """Seconds, and the CPU time and memory of the peer that fetches."""
+    peer_program = peer_program or program
+    place = tempfile.mkdtemp(dir=folder)
+    addresses = [f'81.2.3.{i + 2}' for i in range(seeds)]
+    giving = [subprocess.Popen(program(at, folder, utp=utp), stdout=subprocess.PIPE, text=True) for at in addresses]
+    try:
+        for one in giving:
+            one.stdout.readline()
+        began = time.monotonic()
+        peer = subprocess.Popen(peer_program('81.2.3.1', place, *addresses, utp=utp), stdout=subprocess.DEVNULL)
+        patience = threading.Timer(PATIENCE, peer.kill)
+        patience.start()
+        _, status, used = os.wait4(peer.pid, 0)
+        patience.cancel()
+        took = time.monotonic() - began
+        peer.returncode = status
+        if took > PATIENCE:
+            raise TimeoutError(f'gave up after {PATIENCE} s')
+        if status or not filecmp.cmp(source, f'{place}/file', shallow=False):
+            raise ValueError('the file is another one')
+        return took, used.ru_utime + used.ru_stime, used.ru_maxrss / 1024
+    finally:
+        for one in giving:
+            one.terminate()
+            one.wait()
+        shutil.rmtree(place)
+
+
+def make(mib):
+    with open(source, 'wb') as file:
+        for _ in range(mib):
+            file.write(os.urandom(1 << 20))
+    if os.path.exists(f'{source}.torrent'):
+        os.remove(f'{source}.torrent')
+    subprocess.run([STARLING, 'torrent', 'create', source, '--output', f'{source}.torrent', '--piece-size', '1MiB'], check=True, capture_output=True)
+
+
+def row(name, mib, runs):
+    def text(all, digits):
+        return f'{statistics.median(all):.{digits}f} ({min(all):.{digits}f}–{max(all):.{digits}f})'
+    speeds, cpu, memory = ([mib * 1.048576 / took for took, _, _ in runs], [c for _, c, _ in runs], [m for _, _, m in runs])
+    print(f'{name:36}{text(speeds, 0):>18}{text(cpu, 1):>22}{text(memory, 0):>20}', flush=True)
+
+
+try:
+    make(MIB)
+    print(f'{MIB} MiB, {REPETITIONS} repetitions, load {os.getloadavg()[0]:.1f}; median (least–most)')
+    print(f'{"":36}{"MB/s":>18}{"CPU of the peer, s":>22}{"its memory, MiB":>20}')
+    for seeds in 1, 4:
+        results = {libtorrent: [], starling: []}
+        for _ in range(REPETITIONS):
+            for program in results:
+                results[program].append(run(program, seeds))
+        for program, runs in results.items():
+            row(f'{program.__name__}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
+    # Starling speaks uTP with those who let no connection in, so one end is always libtorrent.
+    make(UTP_MIB)
+    pairs = {pair: [] for pair in [(libtorrent, libtorrent), (starling, libtorrent), (libtorrent, starling)]}
+    for (giving, fetching), runs in pairs.items():
+        name = f'uTP, {giving.__name__} to {fetching.__name__}'
+        try:
+            for _ in range(REPETITIONS):
+                runs.append(run(giving, 1, fetching, 'utp'))
+            row(name, UTP_MIB, runs)
+        except TimeoutError as slow:
+            print(f'{name:36}{slow}', flush=True)
+finally:
+    shutil.rmtree(folder)

@@ -1,0 +1,309 @@
+"""The checks of ./run, and the other programs."""
+import filecmp, json, os, shutil, subprocess, sys, tempfile, threading, time
+import libtorrent
+
+STARLING = os.environ['STARLING']
+FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
+PATIENCE = 60
+counts = {'passed': 0, 'failed': 0, 'skipped': 0}
+folder = tempfile.mkdtemp(prefix='torrents')
+running = []
+
+
+def start(*command, **more):
+    process = subprocess.Popen(command, stdin=subprocess.DEVNULL, **more)
+    running.append(process)
+    return process
+
+
+def end_all():
+    for process in running:
+        process.terminate()
+    for process in running:
+        try:
+            process.wait(10)
+        except subprocess.TimeoutExpired:
+            process.kill()
+    running.clear()
+
+
+def check(name, body, needs=None):
+    if FILTER not in name:
+        return
+    if needs and not shutil.which(needs):
+        counts['skipped'] += 1
+        print(f'skip  {name}: {needs} is not installed', flush=True)
+        return
+    began = time.monotonic()
+    place = tempfile.mkdtemp(dir=folder)
+    try:
+        body(place)
+        counts['passed'] += 1
+        print(f'ok    {name} ({time.monotonic() - began:.1f} s)', flush=True)
+    except Exception as error:
+        counts['failed'] += 1
+        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
+    finally:
+        end_all()
+
+
+def until(what, condition, seconds=PATIENCE):
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            raise TimeoutError(f'gave up waiting: {what}')
+        time.sleep(0.05)
+
+
+class Starling:
+    """A command that goes on; its events are the lines of JSON that it prints."""
+
+    def __init__(self, *arguments):
+        self.events, self.notes = [], []
+        self.process = start(STARLING, *arguments, '--json', stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        threading.Thread(target=self.read, daemon=True).start()
+        threading.Thread(target=lambda: self.notes.extend(self.process.stderr), daemon=True).start()
+
+    def read(self):
+        for line in self.process.stdout:
+            self.events.append(json.loads(line))
+
+    def event(self, name, seconds=PATIENCE):
+        def found():
+            return next((event for event in self.events if event['event'] == name), None)
+        def over():
+            if self.process.poll() is not None and not found():
+                time.sleep(0.2)
+                if not found():
+                    raise RuntimeError(f'it ended with {self.process.returncode}: {"".join(self.notes).strip()}')
+            return found()
+        until(f'starling says {name}', over, seconds)
+        return found()
+
+
+def same(one, other):
+    """Whether two files or folders have the same contents; transmission makes no empty files."""
+    if os.path.isfile(one):
+        return os.path.isfile(other) and filecmp.cmp(one, other, shallow=False)
+    if not os.path.isdir(other):
+        return False
+    def names_in(place):
+        return sorted(n for n in os.listdir(place) if os.path.isdir(f'{place}/{n}') or os.path.getsize(f'{place}/{n}') > 0)
+    names = names_in(one)
+    return names == names_in(other) and all(same(f'{one}/{n}', f'{other}/{n}') for n in names)
+
+
+# ---- the other programs: each gives or fetches a torrent at an address of its own, and knows nobody
+
+def settings(at, port):
+    return {
+        'listen_interfaces': f'{at}:{port}', 'outgoing_interfaces': at, 'enable_dht': False, 'enable_lsd': False,
+        'enable_upnp': False, 'enable_natpmp': False, 'enable_outgoing_utp': False, 'enable_incoming_utp': False,
+    }
+
+
+class LibTorrent:
+    name = 'libtorrent'
+    program = None
+    more = {}
+
+    def open(self, at, torrent, place, peer, seed):
+        self.session = libtorrent.session({**settings(at, 50000), **self.more})
+        if torrent.startswith('magnet:'):
+            wanted = libtorrent.parse_magnet_uri(torrent)
+        else:
+            wanted = libtorrent.add_torrent_params()
+            wanted.ti = libtorrent.torrent_info(torrent)
+        wanted.save_path = place
+        wanted.flags &= ~libtorrent.torrent_flags.auto_managed & ~libtorrent.torrent_flags.paused
+        self.handle = self.session.add_torrent(wanted)
+        if peer:
+            self.handle.connect_peer(peer)
+        if seed:
+            until('libtorrent has looked at its files', lambda: self.handle.status().is_seeding)
+        return 50000
+
+    def whole(self):
+        return self.handle.status().is_seeding
+
+    def close(self):
+        self.session.pause()
+        del self.session
+
+
+class ByUtp(LibTorrent):
+    more = {'enable_outgoing_utp': True, 'enable_incoming_utp': True, 'enable_outgoing_tcp': False, 'enable_incoming_tcp': False}
+
+
+class Disguised(LibTorrent):
+    more = {'out_enc_policy': 0, 'in_enc_policy': 0, 'allowed_enc_level': 2}
+
+
+class ByTable(LibTorrent):
+    more = {'enable_dht': True, 'dht_bootstrap_nodes': '81.2.3.4:6881'}
+
+
+class Aria2:
+    name = 'aria2'
+    program = 'aria2c'
+
+    def open(self, at, torrent, place, peer, seed):
+        more = ['--check-integrity=true', '--seed-ratio=0.0', '--seed-time=999'] if seed else ['--seed-time=0', '--file-allocation=none']
+        self.process = start(
+            'aria2c', f'--interface={at}', '--listen-port=50000', '--enable-dht=true', '--enable-dht6=false', '--bt-enable-lpd=false',
+            f'--dir={place}', *more, torrent, stdout=subprocess.DEVNULL)
+        return 50000
+
+    def whole(self):
+        return self.process.poll() == 0
+
+    def close(self):
+        self.process.terminate()
+
+
+class Transmission:
+    name = 'transmission'
+    program = 'transmission-daemon'
+
+    def open(self, at, torrent, place, peer, seed):
+        home = tempfile.mkdtemp(dir=folder)
+        with open(f'{home}/settings.json', 'w') as file:
+            json.dump({
+                'bind-address-ipv4': at, 'peer-port': 50000, 'rpc-bind-address': at, 'rpc-whitelist-enabled': False,
+                'rpc-host-whitelist-enabled': False, 'dht-enabled': False, 'lpd-enabled': False, 'utp-enabled': False,
+                'port-forwarding-enabled': False, 'download-dir': place, 'ratio-limit-enabled': False}, file)
+        start('transmission-daemon', '-f', '-g', home, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.remote = ['transmission-remote', f'{at}:9091']
+        until('transmission answers', lambda: subprocess.run([*self.remote, '-l'], capture_output=True).returncode == 0)
+        subprocess.run([*self.remote, '-a', torrent, '-w', place], check=True, capture_output=True)
+        if seed:
+            subprocess.run([*self.remote, '-t', 'all', '-v'], capture_output=True)
+            until('transmission has looked at its files', self.whole)
+        return 50000
+
+    def whole(self):
+        text = subprocess.run([*self.remote, '-t', 'all', '-i'], capture_output=True, text=True).stdout
+        return 'Percent Done: 100%' in text
+
+    def close(self):
+        pass
+
+
+# ---- the files
+
+source = f'{folder}/files'
+os.makedirs(f'{source}/holiday/sea')
+for name, size in {'sea/one.jpg': 3_000_001, 'sea/empty': 0, 'ü — two.txt': 17, 'film': 20_000_000}.items():
+    with open(f'{source}/holiday/{name}', 'wb') as file:
+        file.write(os.urandom(size))
+tracker = Starling('tracker', '--listen', '81.2.3.9:6969')
+addresses = tracker.event('listening')
+running.remove(tracker.process)
+
+
+def create(place, *more):
+    made = json.loads(subprocess.run(
+        [STARLING, 'torrent', 'create', f'{source}/holiday', '--output', f'{place}/t.torrent', *more, '--json'],
+        check=True, capture_output=True, text=True).stdout)
+    return made['file'], made['magnet']
+
+
+def seeds(other, link, by):
+    """The other program has the files, Starling fetches them."""
+    def body(place):
+        file, magnet = create(place, *(['--tracker', by] if by else []))
+        one = other()
+        port = one.open('81.2.3.1', file, source, None, True)
+        peer = [] if by else ['--peer', f'81.2.3.1:{port}']
+        os.mkdir(f'{place}/got')
+        Starling('torrent', 'get', magnet if link else file, '--output', f'{place}/got', '--host', '81.2.3.2', '--private', *peer).event('received')
+        one.close()
+        if not same(f'{source}/holiday', f'{place}/got/holiday'):
+            raise ValueError('the files are others')
+    return body
+
+
+def leeches(other, link, by):
+    """Starling has the files, the other program fetches them."""
+    def body(place):
+        file, magnet = create(place, *(['--tracker', by] if by else []))
+        Starling('torrent', 'seed', file, '--files', f'{source}/holiday', '--host', '81.2.3.2', '--port', '6881', '--private').event('seeding')
+        os.mkdir(f'{place}/got')
+        one = other()
+        one.open('81.2.3.1', magnet if link else file, f'{place}/got', None if by else ('81.2.3.2', 6881), False)
+        until(f'{one.name} has it', one.whole)
+        # Some give files their names a moment later.
+        until('the files are the same', lambda: same(f'{source}/holiday', f'{place}/got/holiday'), 5)
+        one.close()
+    return body
+
+
+for program in LibTorrent, Aria2, Transmission:
+    n = program.name
+    check(f'{n} gives by a torrent file and an HTTP tracker', seeds(program, False, addresses['http']), program.program)
+    check(f'{n} gives by a magnet link and a UDP tracker', seeds(program, True, addresses['udp']), program.program)
+    check(f'{n} fetches by a torrent file and a UDP tracker', leeches(program, False, addresses['udp']), program.program)
+    check(f'{n} fetches by a magnet link and an HTTP tracker', leeches(program, True, addresses['http']), program.program)
+check('libtorrent gives without a tracker', seeds(LibTorrent, True, None))
+check('libtorrent fetches without a tracker', leeches(LibTorrent, True, None))
+
+check('libtorrent gives by uTP alone', seeds(ByUtp, False, None))
+check('libtorrent fetches by uTP alone', leeches(ByUtp, False, None))
+check('libtorrent gives in disguise only', seeds(Disguised, False, None))
+check('libtorrent fetches in disguise only', leeches(Disguised, False, None))
+
+
+def padded(place):
+    """A folder as libtorrent packs it by default: of both versions, each file at the beginning of a piece."""
+    storage = libtorrent.file_storage()
+    libtorrent.add_files(storage, f'{source}/holiday')
+    made = libtorrent.create_torrent(storage)
+    libtorrent.set_piece_hashes(made, source)
+    with open(f'{place}/t.torrent', 'wb') as file:
+        file.write(libtorrent.bencode(made.generate()))
+    Starling('torrent', 'seed', file.name, '--files', f'{source}/holiday', '--host', '81.2.3.2', '--port', '6881', '--no-dht').event('seeding')
+    os.mkdir(f'{place}/got')
+    get = ['torrent', 'get', file.name, '--output', f'{place}/got', '--host', '81.2.3.3', '--no-dht', '--peer', '81.2.3.2:6881']
+    Starling(*get).event('received')
+    if not same(f'{source}/holiday', f'{place}/got/holiday'):
+        raise ValueError('the files are others')
+    # All of it is there, to the last piece.
+    Starling(*get[:-2]).event('received')
+
+
+check('a folder that libtorrent has packed for both versions', padded)
+
+
+def by_table(place):
+    """Nobody knows anybody but one node of the table."""
+    other = f'{place}/other'
+    with open(other, 'w') as text:
+        text.write('something else')
+    subprocess.run([STARLING, 'torrent', 'create', other, '--output', f'{other}.torrent'], check=True, capture_output=True)
+    node = ['torrent', 'seed', f'{other}.torrent', '--files', other, '--host', '81.2.3.4', '--port', '6881', '--private']
+    Starling(*node).event('seeding')
+    file, magnet = create(place)
+    Starling('torrent', 'seed', file, '--files', f'{source}/holiday', '--host', '81.2.3.2', '--port', '6881', '--private', '--dht', '81.2.3.4:6881').event('seeding')
+    # Ours first: once it has come, the seed has told the table of itself.
+    os.mkdir(f'{place}/ours')
+    Starling('torrent', 'get', magnet, '--output', f'{place}/ours', '--host', '81.2.3.3', '--private', '--dht', '81.2.3.4:6881').event('received')
+    one = ByTable()
+    os.mkdir(f'{place}/theirs')
+    one.open('81.2.3.1', magnet, f'{place}/theirs', None, False)
+
+    def whole():
+        # By itself it asks once in a quarter of an hour, and the first time before it knows a node.
+        one.handle.force_dht_announce()
+        time.sleep(1)
+        return one.whole()
+
+    until('libtorrent has it', whole)
+    one.close()
+
+
+check('Starling and libtorrent find a seed by the distributed table', by_table)
+
+tracker.process.terminate()
+shutil.rmtree(folder, ignore_errors=True)
+print(f'{counts["passed"]} passed, {counts["failed"]} failed, {counts["skipped"]} skipped')
+sys.exit(1 if counts['failed'] else 0)
