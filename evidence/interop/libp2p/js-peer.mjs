@@ -19,6 +19,8 @@ const failed = (where, error) =>
 // Nothing that goes wrong inside the library may stay unseen.
 process.on('uncaughtException', error => failed('exception', error))
 process.on('unhandledRejection', error => failed('rejection', error))
+// Once the script has gone, reporting that a report failed would fail in turn, without end.
+process.stdout.on('error', () => process.exit(1))
 
 const broken = options.broken ?? []
 const stalled = []
