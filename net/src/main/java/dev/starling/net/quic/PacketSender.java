@@ -97,6 +97,8 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         end.run();
         saying = false;
         if (bytes > before) {
+            // So have those that waited before it, whose streams are not read until they know.
+            leaving.past = true;
             ends.remove(to);
             return null;
         }

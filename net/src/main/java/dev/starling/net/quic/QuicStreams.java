@@ -425,6 +425,7 @@ final class QuicStreams implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         if (isHolding() && env.nowNs() >= stuckNs) {
+            stuckNs = env.nowNs() + STUCK_NS;
             sendRoom.believe();
             push(env.nowNs());
         }

@@ -67,6 +67,10 @@ final class SendRoom {
     void believe() {
         believing = true;
         free = Long.MAX_VALUE / 2;
+        QuicConnectionPathStats now = path();
+        if (now != null) {
+            measured = now.recv();
+        }
     }
 
     /** Something has come, and nothing has left since: what the library says that a stream takes is what can leave. */
