@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Gives all to one receiver who has Starling, too: each piece, or the word who else has it. */
 final class Giving {
@@ -24,6 +26,8 @@ final class Giving {
     private final Listing listing;
     private final Bytes id;
     private final Flock flock;
+    /** Of pieces that receivers were sent to each other for: read once, however many they are. */
+    private final Map<Integer, byte[]> passedOn = new ConcurrentHashMap<>();
 
     /** @param id by which those who get this know each other */
     Giving(ProtocolHost host, Contents contents, Bytes id) {
@@ -127,7 +131,7 @@ final class Giving {
                 case Flock.Step.Fetch(int piece, Flock.Member from) -> {
                     ProtoWriter told = new ProtoWriter()
                             .number(1, piece)
-                            .bytes(2, hash(piece))
+                            .bytes(2, passedOn.computeIfAbsent(piece, this::hash))
                             .bytes(3, from.peer.orElseThrow().bytes());
                     from.addresses.forEach(address -> told.bytes(4, address.bytes()));
                     wire.write(Wire.ELSEWHERE, told.toArray());

@@ -40,6 +40,7 @@ final class Wire {
     }
 
     private final Pipe pipe;
+    private byte[] piece = new byte[0];
 
     Wire(Pipe pipe) {
         this.pipe = pipe;
@@ -49,6 +50,7 @@ final class Wire {
         return pipe;
     }
 
+    /** For one thread. The body of a piece is lent until the next one is read. */
     Message read() {
         ByteBuffer head = ByteBuffer.wrap(pipe.readExactly(HEAD_BYTES));
         byte kind = head.get();
@@ -56,7 +58,14 @@ final class Wire {
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
             throw new PeerException(PeerException.Code.TOO_LARGE, "a message of " + (length & 0xffff_ffffL) + " bytes");
         }
-        return new Message(kind, ByteBuffer.wrap(pipe.readExactly(length)));
+        if (kind != PIECE) {
+            return new Message(kind, ByteBuffer.wrap(pipe.readExactly(length)));
+        }
+        if (piece.length < length) {
+            piece = new byte[length];
+        }
+        pipe.readExactly(piece, 0, length);
+        return new Message(kind, ByteBuffer.wrap(piece, 0, length));
     }
 
     /** The next message, which is of this kind. */
