@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.Door;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileDoor;
 import dev.starling.cli.frame.RealWorlds;
@@ -10,6 +11,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.peer.World;
+import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,6 +46,9 @@ final class Training {
     private static final long SECONDS_MAX = 8;
     private static final Pattern PORT = Pattern.compile("\"port\":([0-9]+)");
     private static final Pattern RECEIVED = Pattern.compile("\"(received)\"");
+    private static final Pattern MAILBOX = Pattern.compile("\"(ws://[^\"]+)\"");
+    private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
+    private static final Pattern TEXT = Pattern.compile("\"(text)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
     /** Enough for the compilers to have seen all that bulk needs. */
     private static final String BULK = "64MiB";
@@ -70,6 +75,7 @@ final class Training {
             if (!part.equals("texts")) {
                 training.relay();
                 training.hosts();
+                training.codes();
                 training.torrents();
             }
         } catch (InterruptedException e) {
@@ -133,6 +139,19 @@ final class Training {
         }
         for (String security : addresses.isEmpty() ? List.<String>of() : List.of("noise", "tls")) {
             command("", "perf", addresses.getFirst(), "--upload", BULK, "--download", BULK, "--security", security);
+        }
+        end(threads);
+    }
+
+    /** Two who meet by a code. A text, since for a file they would listen beyond loopback; its bytes go as perf's do. */
+    private void codes() throws InterruptedException {
+        List<Thread> threads = new ArrayList<>();
+        for (String mailbox :
+                said(background(threads, "seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--json"), MAILBOX)) {
+            String[] own = {"--relay-url", mailbox, "--transit-helper", "none", "--no-listen", "--json"};
+            for (String code : said(background(threads, own, "send", "--text", "hello"), CODE)) {
+                said(background(threads, own, "get", code), TEXT);
+            }
         }
         end(threads);
     }
@@ -232,6 +251,11 @@ final class Training {
         @Override
         public FileDoor files() {
             return real.files();
+        }
+
+        @Override
+        public Door door(Mailboxes mailboxes, String host, int port) {
+            return real.door(mailboxes, host, port);
         }
 
         @Override
