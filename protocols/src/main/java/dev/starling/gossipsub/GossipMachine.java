@@ -205,7 +205,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         for (String name : rpc.grafts()) {
             TopicState topic = context.topics.get(name);
             if (topic != null && peer.version.hasMesh()) {
-                meshes.onGraft(peer, topic);
+                grafting(peer, topic);
             }
         }
         for (Rpc.Pruning said : rpc.prunes()) {
@@ -213,6 +213,16 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
             if (topic != null) {
                 meshes.onPrune(peer, topic, said);
             }
+        }
+    }
+
+    /** Who wants to be in the mesh is in the topic, whether it has said so or not: only then it leaves the mesh when it goes. */
+    private void grafting(Neighbour peer, TopicState topic) {
+        if (topic.joined) {
+            subscribing(peer, new Rpc.Subscribing(topic.name, /* joins= */ true));
+        }
+        if (!topic.joined || peer.topics.contains(topic)) {
+            meshes.onGraft(peer, topic);
         }
     }
 
@@ -238,9 +248,12 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     // ---- heartbeat
 
-    /** There is one as long as there is anybody to talk to, or anything to forget. */
+    /** There is one as long as there is anybody to talk to or to look for, or anything to forget. */
     private void schedule() {
-        boolean busy = !context.neighbours.isEmpty() || !context.cache.isEmpty() || context.seen.size() > 0;
+        boolean busy = !context.neighbours.isEmpty()
+                || !context.explicit.isEmpty()
+                || !context.cache.isEmpty()
+                || context.seen.size() > 0;
         if (!busy) {
             beatNs = Env.NEVER;
         } else if (beatNs == Env.NEVER) {

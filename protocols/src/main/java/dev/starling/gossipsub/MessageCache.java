@@ -101,7 +101,7 @@ final class MessageCache {
     /** Own messages in this topic that nobody was there for; they are heard from now on. */
     List<Kept> takeUnheard(String topic) {
         List<Kept> found = new ArrayList<>(0);
-        for (Deque<Kept> one : history) {
+        for (Deque<Kept> one : history.reversed()) {
             for (Kept kept : one) {
                 if (kept.unheard && kept.message.topic().equals(topic)) {
                     found.add(kept);

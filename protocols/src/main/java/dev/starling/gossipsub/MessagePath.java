@@ -56,11 +56,11 @@ final class MessagePath {
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         long nowNs = context.nowNs();
         if (tooLong(topic, message)) {
-            context.count(GossipCount.TOO_LONG);
-        } else if (numbered && context.seen.isOld(id, nowNs)) {
-            context.count(GossipCount.REPLAYED);
+            passOver(id, message, GossipCount.TOO_LONG);
+        } else if (numbered && context.seen.isOld(id, nowNs, context.epochMs())) {
+            passOver(id, message, GossipCount.REPLAYED);
         } else if (message.isFrom(self)) {
-            context.count(GossipCount.NOT_OURS);
+            passOver(id, message, GossipCount.NOT_OURS);
         } else if (!authorship.holds(message)) {
             // Not remembered: the true message with this id may still come.
             context.count(GossipCount.BAD_SIGNATURE);
@@ -68,10 +68,18 @@ final class MessagePath {
         } else {
             context.count(GossipCount.RECEIVED);
             context.promises.kept(id);
-            SeenMessages.Entry entry = context.seen.add(id, numbered, nowNs);
+            SeenMessages.Entry entry = context.seen.add(id, numbered, nowNs, context.epochMs());
             // Only now: with a forged message somebody could else keep others from sending the true one.
             talk.announce(topic, id, message, via);
             judge(id, new Waiting(topic, message, via, entry));
+        }
+    }
+
+    /** Whoever was asked for it has kept his word, though it is of no use here. */
+    private void passOver(Bytes id, GossipMessage message, GossipCount why) {
+        context.count(why);
+        if (context.promises.has(id) && authorship.holds(message)) {
+            context.promises.kept(id);
         }
     }
 
@@ -192,7 +200,9 @@ final class MessagePath {
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         List<PeerId> ids = List.of();
         if (!context.seen.has(id)) {
-            context.seen.add(id, numbered, context.nowNs()).judged(SeenMessages.State.GOOD, context.nowNs());
+            context.seen
+                    .add(id, numbered, context.nowNs(), context.epochMs())
+                    .judged(SeenMessages.State.GOOD, context.nowNs());
             context.count(GossipCount.PUBLISHED);
             Set<Neighbour> to = listeners(topic);
             context.cache.add(id, message).unheard = to.isEmpty();

@@ -24,6 +24,10 @@ final class Promises {
         }
     }
 
+    boolean has(Bytes id) {
+        return byId.containsKey(id);
+    }
+
     /** The message is there, from whomever. */
     void kept(Bytes id) {
         if (!byId.isEmpty()) {

@@ -13,12 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which messages there were, for some minutes. What is older cannot be told from what is new by its id; but as an author's numbers grow,
- * a number below one that is forgotten already belongs to an old message, which somebody plays again.
+ * a number below one that is forgotten already belongs to an old message, which somebody plays again. That is believed only of
+ * authors who count from the calendar in nanoseconds: js-libp2p draws its numbers by chance, and others begin anew in each life.
  */
 final class SeenMessages {
     private static final int NUMBER_BYTES = 8;
     private static final int AUTHORS_MAX = 10_000;
     private static final long AUTHOR_NS = 24 * 3600 * 1_000_000_000L;
+
+    private static final long NS_PER_MS = 1_000_000L;
+    private static final long DAY_MS = 24 * 3600 * 1000L;
+    /** In place of the highest number of an author whose numbers say nothing of age. */
+    private static final long UNORDERED = -1;
 
     enum State {
         UNJUDGED,
@@ -30,7 +36,7 @@ final class SeenMessages {
     /** One message. */
     static final class Entry {
         private final long untilNs;
-        /** Whether its id is author and number. */
+        /** Whether its id is author and a number from the calendar. */
         private final boolean numbered;
 
         State state = State.UNJUDGED;
@@ -87,11 +93,15 @@ final class SeenMessages {
     }
 
     /** @param numbered whether the id is {@link MessageIds#DEFAULT} of a signed message */
-    Entry add(Bytes id, boolean numbered, long nowNs) {
+    Entry add(Bytes id, boolean numbered, long nowNs, long epochMs) {
         if (entries.size() >= most) {
             forgetFirst(nowNs);
         }
-        Entry entry = new Entry(nowNs + lifeNs, numbered);
+        boolean dated = numbered && isDated(id, epochMs);
+        if (numbered && !dated) {
+            forgotten.put(author(id), UNORDERED, nowNs + AUTHOR_NS);
+        }
+        Entry entry = new Entry(nowNs + lifeNs, dated);
         entries.put(id, entry);
         return entry;
     }
@@ -101,9 +111,15 @@ final class SeenMessages {
     }
 
     /** Whether a message that is not known is one that has been forgotten. */
-    boolean isOld(Bytes id, long nowNs) {
+    boolean isOld(Bytes id, long nowNs, long epochMs) {
         Long highest = forgotten.get(author(id), nowNs);
-        return highest != null && Long.compareUnsigned(number(id), highest) <= 0;
+        return highest != null && highest != UNORDERED && isDated(id, epochMs) && number(id) <= highest;
+    }
+
+    /** Whether the number is a moment of the last year: go-libp2p and rust-libp2p count on from their start. */
+    private static boolean isDated(Bytes id, long epochMs) {
+        long ageMs = epochMs - number(id) / NS_PER_MS;
+        return ageMs > -DAY_MS && ageMs < 365 * DAY_MS;
     }
 
     void expire(long nowNs) {
@@ -128,7 +144,7 @@ final class SeenMessages {
             Bytes author = author(id);
             Long before = forgotten.get(author, nowNs);
             long number = number(id);
-            if (before == null || Long.compareUnsigned(before, number) < 0) {
+            if (before == null || (before != UNORDERED && before < number)) {
                 forgotten.put(author, number, nowNs + AUTHOR_NS);
             }
         }

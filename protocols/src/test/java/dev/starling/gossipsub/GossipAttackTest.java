@@ -8,6 +8,7 @@ import dev.starling.gossipsub.GossipNet.Node;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
 import dev.starling.identity.PublicKey;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -170,14 +171,14 @@ class GossipAttackTest {
     @Test
     void an_old_message_that_is_played_again_when_it_was_forgotten_is_not_delivered_twice() {
         Authorship writer = new Authorship(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME);
-        GossipMessage first = writer.publish(GossipNet.TOPIC, Bytes.utf8("first"), 1);
-        GossipMessage second = writer.publish(GossipNet.TOPIC, Bytes.utf8("second"), 1);
+        GossipMessage first = writer.publish(GossipNet.TOPIC, Bytes.utf8("first"), host.epochMs());
+        GossipMessage second = writer.publish(GossipNet.TOPIC, Bytes.utf8("second"), host.epochMs());
         say(Frames.of(first));
         say(Frames.of(second));
         net.run(125 * GossipNet.SECOND);
 
         say(Frames.of(first));
-        say(Frames.of(writer.publish(GossipNet.TOPIC, Bytes.utf8("third"), 1)));
+        say(Frames.of(writer.publish(GossipNet.TOPIC, Bytes.utf8("third"), host.epochMs())));
 
         assertThat(host.texts()).containsExactly("first", "second", "third");
         assertThat(host.counted(GossipCount.REPLAYED)).isEqualTo(1);
@@ -230,5 +231,57 @@ class GossipAttackTest {
                     }
                 })
                 .doesNotThrowAnyException();
+    }
+
+    private GossipMessage numbered(long value) {
+        Bytes number = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+        Bytes from = author.peerId().bytes();
+        Bytes covered =
+                GossipMessage.write(GossipNet.TOPIC, Bytes.EMPTY, from, number).toBytes();
+        return GossipMessage.signed(
+                GossipNet.TOPIC,
+                Bytes.EMPTY,
+                from,
+                number,
+                signature(author, Bytes.utf8("libp2p-pubsub:"), covered),
+                PublicKey.ed25519(author.publicKey()).encoded());
+    }
+
+    @Test
+    void an_author_who_draws_numbers_by_chance_is_heard_for_longer_than_two_minutes() {
+        Random random = new Random(1);
+        for (int i = 0; i < 100; i++) {
+            say(Frames.of(numbered(random.nextLong())));
+            net.run(10 * GossipNet.SECOND);
+        }
+        assertThat(host.delivered.size()).isEqualTo(100);
+    }
+
+    @Test
+    void an_author_who_counts_from_one_again_in_the_next_life_is_heard() {
+        say(Frames.of(numbered(7)));
+        net.run(125 * GossipNet.SECOND);
+        say(Frames.of(numbered(1)));
+        assertThat(host.delivered).hasSize(2);
+    }
+
+    @Test
+    void who_grafts_without_subscribing_leaves_the_mesh_with_the_connection() {
+        Unsaid unsaid = new Unsaid();
+        unsaid.graft(GossipNet.TOPIC);
+        unsaid.takeFirm(1000).forEach(this::say);
+        host.give(new GossipInput.PeerDown(stranger.id));
+        assertThat(host.machine.mesh(GossipNet.TOPIC)).isEmpty();
+    }
+
+    @Test
+    void a_promise_is_kept_by_a_message_that_is_too_long_here() {
+        GossipMessage message = message("x".repeat(70_000), 1);
+        Unsaid unsaid = new Unsaid();
+        unsaid.having(GossipNet.TOPIC, List.of(MessageIds.DEFAULT.of(message)), 1000);
+        gossip(unsaid);
+        say(Frames.of(message));
+        net.run(5 * GossipNet.SECOND);
+        assertThat(host.counted(GossipCount.PROMISE_BROKEN)).isZero();
     }
 }

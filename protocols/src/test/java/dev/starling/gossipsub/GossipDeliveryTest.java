@@ -144,4 +144,33 @@ class GossipDeliveryTest {
         long got = honest.stream().mapToLong(node -> node.delivered.size()).sum();
         assertThat((double) got / wanted).isGreaterThanOrEqualTo(0.99);
     }
+
+    @Test
+    void what_was_published_to_nobody_leaves_in_its_order() {
+        GossipNet own = new GossipNet(1);
+        Node early = own.node();
+        Node late = own.node();
+        early.publish("first");
+        own.run(2 * GossipNet.SECOND);
+        early.publish("second");
+        late.join();
+        own.link(late, early);
+        own.run(GossipNet.SECOND);
+        assertThat(early.outputs(GossipOutput.Send.class).stream()
+                        .flatMap(
+                                sent -> RpcReader.read(GossipNet.unframed(sent.frame()), GossipConfig.Limits.DEFAULT)
+                                        .messages()
+                                        .stream())
+                        .map(message -> message.content().text()))
+                .containsExactly("first", "second");
+    }
+
+    @Test
+    void an_explicit_peer_is_looked_for_again_by_one_who_has_no_other() {
+        GossipNet own = new GossipNet(1);
+        Node alone = own.node();
+        alone.give(new GossipInput.Explicit(own.node().id, true));
+        own.run(301 * GossipNet.SECOND);
+        assertThat(alone.outputs(GossipOutput.Seek.class)).hasSize(2);
+    }
 }
