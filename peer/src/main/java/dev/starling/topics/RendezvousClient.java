@@ -93,6 +93,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
 
     @Override
     public void look(String name, Consumer<? super PeerId> found) {
+        replaceClosed();
         points.values().forEach(point -> {
             register(point, name);
             ask(
@@ -100,14 +101,27 @@ final class RendezvousClient implements HostProtocol, Discovery {
                     new RendezvousMessage.Discover(name, 0, point.cookies.getOrDefault(name, Bytes.EMPTY)),
                     answer -> {
                         if (answer instanceof RendezvousMessage.Discovered discovered
-                                && discovered.status() == RendezvousStatus.OK) {
+                                && discovered.status() == RendezvousStatus.OK
+                                && !discovered.peers().isEmpty()) {
                             point.cookies.put(name, discovered.cookie());
                             discovered.peers().forEach(peer -> found(point, peer.record(), found));
                         } else {
+                            // From the beginning next time: who was not needed or not reached then may be now.
                             point.cookies.remove(name);
                         }
                     });
         });
+    }
+
+    /** A point may be there still on another connection. */
+    private void replaceClosed() {
+        points.replaceAll((peer, point) -> point.connection.isOpen()
+                ? point
+                : host.connections().stream()
+                        .filter(other -> other.remote().equals(peer) && other.isOpen())
+                        .findFirst()
+                        .map(Point::new)
+                        .orElse(point));
     }
 
     private void found(Point point, Bytes record, Consumer<? super PeerId> found) {

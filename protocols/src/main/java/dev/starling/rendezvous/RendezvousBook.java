@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Who has registered with a point, within its limits. Used by one thread. */
 public final class RendezvousBook {
     private static final long SECOND = 1_000_000_000L;
-    private static final int COOKIE_BYTES = 16;
+    /** Of the eight bytes that a cookie begins with; the others tell the life. */
+    private static final long NUMBER_MASK = (1L << 40) - 1;
     /** Of one peer: one each two seconds, and so many at once. */
     private static final int BURST = 64;
 
@@ -42,7 +43,7 @@ public final class RendezvousBook {
     /** Nobody has registered yet. */
     public RendezvousBook(RendezvousLimits limits, RandomGenerator random) {
         this.limits = limits;
-        life = random.nextLong();
+        life = random.nextLong() & ~NUMBER_MASK;
         kept = new ExpiringMap<>(limits.registrations());
         rates = new RateTable<>(1, 2 * SECOND, BURST, limits.registrations());
     }
@@ -128,35 +129,50 @@ public final class RendezvousBook {
             // Whoever names nothing wants to know everything, which is nobody's business.
             return new RendezvousMessage.Discovered(RendezvousStatus.NOT_AUTHORIZED, List.of(), Bytes.EMPTY);
         }
-        if (!asked.cookie().isEmpty() && asked.cookie().length() != COOKIE_BYTES) {
+        if (Bytes.utf8(asked.namespace()).length() > limits.nameBytesMax()) {
+            return new RendezvousMessage.Discovered(RendezvousStatus.INVALID_NAMESPACE, List.of(), Bytes.EMPTY);
+        }
+        if (!asked.cookie().isEmpty() && !isCookieOf(asked.namespace(), asked.cookie())) {
             return new RendezvousMessage.Discovered(RendezvousStatus.INVALID_COOKIE, List.of(), Bytes.EMPTY);
         }
         int most = asked.most() <= 0 ? limits.answerMax() : (int) Math.min(asked.most(), limits.answerMax());
         long since = since(asked.cookie());
-        List<Key> fresh = new ArrayList<>(names.getOrDefault(asked.namespace(), new TreeMap<>())
-                .tailMap(since, /* inclusive= */ false)
-                .values());
+        TreeMap<Long, Key> all = names.getOrDefault(asked.namespace(), new TreeMap<>());
+        List<Map.Entry<Long, Key>> fresh =
+                new ArrayList<>(all.tailMap(since, /* inclusive= */ false).entrySet());
+        long told = number;
         if (fresh.size() > most) {
-            // By chance: otherwise everybody would begin with the same few.
-            for (int i = 0; i < most; i++) {
-                Collections.swap(fresh, i, i + random.nextInt(fresh.size() - i));
+            told = fresh.get(most - 1).getKey();
+            if (asked.cookie().isEmpty() && asked.most() <= 0) {
+                // By chance, or everybody would begin with the same few. Who asks on gets all, page by page.
+                told = 0;
+                for (int i = 0; i < most; i++) {
+                    Collections.swap(fresh, i, i + random.nextInt(fresh.size() - i));
+                }
             }
             fresh = fresh.subList(0, most);
         }
         List<RendezvousMessage.Register> found = new ArrayList<>(fresh.size());
-        for (Key key : fresh) {
+        for (Map.Entry<Long, Key> entry : fresh) {
+            Key key = entry.getValue();
             Kept one = kept.get(key, nowNs);
             if (one != null) {
                 found.add(new RendezvousMessage.Register(
                         key.namespace, one.record, Math.max(1, (one.untilNs - nowNs) / SECOND)));
             }
         }
-        return new RendezvousMessage.Discovered(RendezvousStatus.OK, found, cookie());
+        return new RendezvousMessage.Discovered(RendezvousStatus.OK, found, cookie(asked.namespace(), told));
     }
 
-    private Bytes cookie() {
-        return Bytes.wrap(
-                ByteBuffer.allocate(COOKIE_BYTES).putLong(life).putLong(number).array());
+    /** Eight bytes and the name: rust-libp2p reads no answer with a cookie of another form. */
+    private Bytes cookie(String namespace, long told) {
+        return Bytes.concat(
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(life | told).array()), Bytes.utf8(namespace));
+    }
+
+    private static boolean isCookieOf(String namespace, Bytes cookie) {
+        return cookie.length() > Long.BYTES
+                && cookie.slice(Long.BYTES, cookie.length()).equals(Bytes.utf8(namespace));
     }
 
     /** The last number that whoever asks has heard of; 0 for another life's cookie. */
@@ -164,8 +180,8 @@ public final class RendezvousBook {
         if (cookie.isEmpty()) {
             return 0;
         }
-        ByteBuffer in = ByteBuffer.wrap(cookie.shared());
-        return in.getLong() == life ? in.getLong() : 0;
+        long said = ByteBuffer.wrap(cookie.shared()).getLong();
+        return (said & ~NUMBER_MASK) == life ? said & NUMBER_MASK : 0;
     }
 
     /** How many have registered, each as often as under names. */

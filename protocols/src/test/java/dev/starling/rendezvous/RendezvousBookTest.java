@@ -8,8 +8,10 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.PeerRecord;
 import dev.starling.identity.Identity;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a rendezvous point keeps, and tells to whom. */
@@ -37,8 +39,11 @@ class RendezvousBookTest {
     }
 
     private RendezvousMessage.Discovered discover(String name, Bytes cookie, long nowNs) {
-        return (RendezvousMessage.Discovered)
-                book.answer(peer().peerId(), new RendezvousMessage.Discover(name, 0, cookie), nowNs, random);
+        return discover(new RendezvousMessage.Discover(name, 0, cookie), nowNs);
+    }
+
+    private RendezvousMessage.Discovered discover(RendezvousMessage.Discover asked, long nowNs) {
+        return (RendezvousMessage.Discovered) book.answer(peer().peerId(), asked, nowNs, random);
     }
 
     @Test
@@ -112,5 +117,29 @@ class RendezvousBookTest {
         }
         assertThatThrownBy(() -> RendezvousCodec.decode(Bytes.fromHex("0803")))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void who_asks_on_with_the_cookie_hears_of_everybody() {
+        for (int i = 0; i < 25; i++) {
+            register(peer(), "a", 0, 0);
+        }
+        for (int most : new int[] {0, 7}) {
+            Set<RendezvousMessage.Register> heard = new HashSet<>();
+            Bytes cookie = Bytes.EMPTY;
+            for (int i = 0; i < 4; i++) {
+                RendezvousMessage.Discovered page = discover(new RendezvousMessage.Discover("a", most, cookie), 0);
+                heard.addAll(page.peers());
+                cookie = page.cookie();
+            }
+            assertThat(heard).hasSize(25);
+        }
+    }
+
+    @Test
+    void a_cookie_is_eight_bytes_and_the_name_that_it_holds_for() {
+        Bytes cookie = discover("chess", Bytes.EMPTY, 0).cookie();
+        assertThat(cookie.slice(8, cookie.length()).text()).isEqualTo("chess");
+        assertThat(discover("go", cookie, 0).status()).isEqualTo(RendezvousStatus.INVALID_COOKIE);
     }
 }

@@ -217,4 +217,20 @@ class TopicsTest {
         world.run(Duration.ofSeconds(2));
         assertThat(heard.getLast()).containsExactly("e4");
     }
+
+    @Test
+    void a_point_names_again_whom_it_has_named_before() {
+        Peer point = world.peer(options -> options.srp(false)
+                .listen("/ip4/0.0.0.0/tcp/4001")
+                .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT)));
+        List<Peer> peers = List.of(open(point), open(point), open(point));
+        List<Topic> topics =
+                peers.stream().map(peer -> Gossip.on(peer).topic("chess")).toList();
+        world.run(Duration.ofMinutes(3));
+        peers.getFirst().connections().stream()
+                .filter(connection -> connection.remote().equals(peers.getLast().peerId()))
+                .forEach(connection -> connection.close());
+        world.run(Duration.ofMinutes(3));
+        assertThat(topics.getFirst().peers()).hasSize(2);
+    }
 }
