@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
 
 /**
  * A Kademlia network, as a peer that has joined it uses it:
@@ -37,8 +38,8 @@ public final class Dht {
     public static final Duration NAME_HOLDS = Duration.ofDays(2);
 
     private static final long NAME_TTL_NS = Duration.ofMinutes(5).toNanos();
-    /** So many who agree on a value are believed. */
-    private static final int AGREEING = 5;
+    /** So many who agree on a value are believed, as in IPFS: a few may all have missed the latest. */
+    private static final int AGREEING = 16;
 
     private static final ReentrantLock JOINING = new ReentrantLock();
 
@@ -161,7 +162,8 @@ public final class Dht {
     // ---- names
 
     /**
-     * Has the peer's own name stand for a path, such as {@code /ipfs/CID}, for {@link #NAME_HOLDS}.
+     * Has the peer's own name stand for a path, such as {@code /ipfs/CID}, for {@link #NAME_HOLDS}, and anew every 22 hours
+     * while the peer is open.
      *
      * @return who keeps it
      */
@@ -173,10 +175,15 @@ public final class Dht {
     public Quest<List<KadPeer>> publish(Identity name, String path) {
         return membership.begin(
                 epochMs -> {
-                    // Whoever published from another machine had an earlier moment.
-                    Instant until = Instant.ofEpochMilli(epochMs).plus(NAME_HOLDS);
-                    Bytes record = new IpnsRecord(path, epochMs, until, NAME_TTL_NS).seal(name);
-                    return new KadWish.Put(IpnsName.key(name.peerId()), record);
+                    // The number stays this moment, so that whoever publishes later from another machine wins.
+                    LongFunction<KadWish> signed = nowMs -> {
+                        Instant until = Instant.ofEpochMilli(nowMs).plus(NAME_HOLDS);
+                        Bytes record = new IpnsRecord(path, epochMs, until, NAME_TTL_NS).seal(name);
+                        return new KadWish.Put(IpnsName.key(name.peerId()), record);
+                    };
+                    KadWish first = signed.apply(epochMs);
+                    membership.renew(name.peerId(), signed);
+                    return first;
                 },
                 news -> {},
                 KadNews.Done::peers);

@@ -55,6 +55,17 @@ final class Membership implements HostProtocol {
     /** A wish for which nobody is known yet. */
     private record Early(long quest, LongFunction<KadWish> wish) {}
 
+    /** A name that is kept alive. */
+    private static final class Renewal {
+        final LongFunction<KadWish> wish;
+        long atNs;
+
+        Renewal(LongFunction<KadWish> wish, long atNs) {
+            this.wish = wish;
+            this.atNs = atNs;
+        }
+    }
+
     private final ProtocolHost host;
     private final DhtOptions options;
     private final Addresses rule;
@@ -67,6 +78,7 @@ final class Membership implements HostProtocol {
     private final LinkLoop.Timer look;
     private final Shelf shelf;
     private final Map<Long, Consumer<KadNews>> quests = new HashMap<>();
+    private final Map<PeerId, Renewal> renewals = new LinkedHashMap<>();
     private final List<Early> early = new ArrayList<>();
     private final Map<Pending<Boolean>, BooleanSupplier> awaited = new LinkedHashMap<>();
     private volatile List<Multiaddr> addresses = List.of();
@@ -271,6 +283,7 @@ final class Membership implements HostProtocol {
         look.at(host.home().nowNs() + LOOK_NS);
         reached();
         keep();
+        renewDue();
         tellStatus();
     }
 
@@ -327,12 +340,47 @@ final class Membership implements HostProtocol {
         long quest = nextQuest++;
         quests.put(quest, teller);
         if (machine.members() == 0) {
+            if (early.isEmpty()) {
+                hope.at(host.home().nowNs() + HOPE_NS);
+            }
             early.add(new Early(quest, wish));
-            hope.at(host.home().nowNs() + HOPE_NS);
         } else {
-            give(new KadInput.Begin(quest, wish.apply(host.home().epochMs())));
+            hand(quest, wish);
         }
         return quest;
+    }
+
+    private void hand(long quest, LongFunction<KadWish> wish) {
+        KadWish made;
+        try {
+            made = wish.apply(host.home().epochMs());
+        } catch (IllegalArgumentException invalid) {
+            out(new KadOutput.Tell(
+                    quest, new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage()))));
+            return;
+        }
+        give(new KadInput.Begin(quest, made));
+    }
+
+    /** Has a name's record made and published anew from time to time, in place of the one before. */
+    void renew(PeerId name, LongFunction<KadWish> wish) {
+        renewals.put(
+                name, new Renewal(wish, host.home().nowNs() + options.config().republishNs()));
+    }
+
+    private void renewDue() {
+        long nowNs = host.home().nowNs();
+        for (Renewal one : List.copyOf(renewals.values())) {
+            if (one.atNs <= nowNs) {
+                one.atNs = nowNs + options.config().republishNs();
+                begin(one.wish, (KadNews news) -> {
+                    if (news instanceof KadNews.Failed) {
+                        host.count("kad-not-republished");
+                        one.atNs = Math.min(one.atNs, nowNs + options.config().refreshNs());
+                    }
+                });
+            }
+        }
     }
 
     private void beginEarly() {
@@ -341,7 +389,7 @@ final class Membership implements HostProtocol {
         early.clear();
         for (Early one : now) {
             if (quests.containsKey(one.quest)) {
-                give(new KadInput.Begin(one.quest, one.wish.apply(host.home().epochMs())));
+                hand(one.quest, one.wish);
             }
         }
     }

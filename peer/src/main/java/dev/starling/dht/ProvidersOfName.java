@@ -24,6 +24,9 @@ final class ProvidersOfName implements Discovery {
     /** A lookup asks dozens of members; whoever comes later finds us. */
     private static final long LONGEST_PAUSE_NS = 600 * SECOND;
 
+    /** The latest are named first, and some members tell addresses for no longer. */
+    private static final long TELL_AGAIN_NS = 1800 * SECOND;
+
     private static final int ENOUGH = 10;
 
     private static final class Common {
@@ -81,7 +84,7 @@ final class ProvidersOfName implements Discovery {
                 news -> {
                     if (news instanceof KadNews.Done) {
                         common.told = addresses;
-                        common.toldUntilNs = nowNs + membership.addressesToldNs();
+                        common.toldUntilNs = nowNs + Math.min(TELL_AGAIN_NS, membership.addressesToldNs());
                     }
                     common.telling &= !(news instanceof KadNews.Done || news instanceof KadNews.Failed);
                 },

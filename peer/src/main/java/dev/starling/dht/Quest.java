@@ -31,7 +31,7 @@ public final class Quest<T> {
 
     /**
      * Tells of what happens meanwhile: who was heard, what was found. What has happened before is told at once; the rest on the peer's
-     * loop, so the listener must not block.
+     * loop, so the listener must not block. One that throws there ends the search.
      */
     public Quest<T> onNews(Consumer<? super KadNews> listener) {
         synchronized (past) {
@@ -44,7 +44,15 @@ public final class Quest<T> {
     void tell(KadNews news) {
         synchronized (past) {
             past.add(news);
-            listeners.forEach(listener -> listener.accept(news));
+            try {
+                listeners.forEach(listener -> listener.accept(news));
+            } catch (RuntimeException e) {
+                listeners.clear();
+                if (result.fail(new PeerException(
+                        PeerException.Code.CLOSED, "the search was given up: its listener threw " + e))) {
+                    giveUp.run();
+                }
+            }
         }
     }
 

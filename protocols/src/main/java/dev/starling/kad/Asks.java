@@ -24,7 +24,7 @@ final class Asks {
     }
 
     /** One question. */
-    record Ask(KadPeer peer, Asker asker) {}
+    record Ask(KadPeer peer, KadMessage.Type type, Asker asker) {}
 
     private record Late(long atNs, long number) {}
 
@@ -39,7 +39,7 @@ final class Asks {
 
     void ask(KadPeer peer, KadMessage question, Asker asker, Env<? super KadOutput> env) {
         long number = next++;
-        waiting.put(number, new Ask(peer, asker));
+        waiting.put(number, new Ask(peer, question.type(), asker));
         late.add(new Late(env.nowNs() + patienceNs, number));
         env.out(new KadOutput.Ask(number, peer, question));
     }

@@ -133,12 +133,14 @@ final class Bucket {
     }
 
     /** Somebody known has answered. */
-    void heard(int at, KadPeer peer, long nowNs) {
+    void heard(int at, long nowNs) {
         heardNs[at] = nowNs;
         failures[at] = 0;
-        if (!peer.addresses().isEmpty()) {
-            peers[at] = peer;
-        }
+    }
+
+    /** Somebody known is at these addresses now. */
+    void moved(int at, KadPeer peer) {
+        peers[at] = peer;
     }
 
     /** How often in a row somebody has not answered now. */

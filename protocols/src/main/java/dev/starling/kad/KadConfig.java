@@ -67,7 +67,7 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
      * What is kept for others.
      *
      * @param lifeNs how long; 48 h (kad-dht)
-     * @param addressesNs how long a provider's addresses are told, too; 30 min (kad-dht)
+     * @param addressesNs how long a provider's addresses are told, too; 24 h, until it has said so anew (IPFS, "Provider Addresses TTL")
      * @param valueBytesMax values and their keys together
      * @param valuesOfSender how many values one peer may leave
      * @param providersMax entries in all: a peer and a key each
@@ -82,7 +82,7 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
             int providersMax,
             int providersOfSender,
             int providersOfKey) {
-        static final Store DEFAULT = new Store(48 * HOUR, HOUR / 2, 16 << 20, 256, 100_000, 10_000, 100);
+        static final Store DEFAULT = new Store(48 * HOUR, 24 * HOUR, 16 << 20, 256, 100_000, 10_000, 100);
 
         public Store {
             if (lifeNs < 1

@@ -8,6 +8,7 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.Validators;
+import dev.starling.kad.wire.KadCodec;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
@@ -100,7 +101,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         table = new RoutingTable(place, config, counted);
         values = new Values(place, config.store());
         providers = new Providers(place, config.store(), config.table().networkInAll());
-        serving = new Serving(table, values, providers, validators, config.closest(), this::reachable);
+        serving = new Serving(table, values, providers, validators, config.closest(), this::reachable, counted);
         size = new NetworkSize(config.closest());
         asks = new Asks(config.search().patienceNs());
     }
@@ -129,7 +130,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void handle(KadInput input) {
         switch (input) {
             case KadInput.Reached(List<Multiaddr> now) -> addresses = List.copyOf(now);
-            case KadInput.Known(List<KadPeer> peers) -> greet(around.usable(peers));
+            case KadInput.Known(List<KadPeer> peers) -> known(around.usable(peers));
             case KadInput.Kept(List<Left> left) ->
                 left.forEach(one -> serving.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
             case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> serves(peer, seenAt);
@@ -145,7 +146,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
                     given.giveUp();
                 }
             }
-            case KadInput.Withdraw(KadWish wish) -> published.remove(nameOf(wish));
+            case KadInput.Withdraw(KadWish wish) -> {
+                published.remove(nameOf(wish));
+                providers.remove(KadKey.of(nameOf(wish)), self);
+            }
             case KadInput.Tick() -> tick();
         }
     }
@@ -184,14 +188,32 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     /** Whoever says that it serves is asked: only those come into the table that answer. */
     private void serves(KadPeer peer, Optional<IpAddress> seenAt) {
         KadPeer usable = reachable(peer);
-        if (!usable.addresses().isEmpty() && !peer.id().equals(self) && table.hasPlaceFor(usable, seenAt)) {
-            greet(List.of(usable));
+        if (usable.addresses().isEmpty() || peer.id().equals(self)) {
+            return;
+        }
+        table.moved(usable);
+        if (table.hasPlaceFor(usable, seenAt)) {
+            // A search may bring it in meanwhile, with what others have said of it.
+            greet(List.of(usable), () -> table.moved(usable));
         }
     }
 
+    /** Where none of them answers, this machine's own network may not be up yet. */
+    private void known(List<KadPeer> peers) {
+        greet(peers, () -> {
+            if (table.size() == 0) {
+                peers.forEach(this::lost);
+            }
+        });
+    }
+
     private void greet(List<KadPeer> peers) {
+        greet(peers, () -> {});
+    }
+
+    private void greet(List<KadPeer> peers, Runnable then) {
         KadMessage question = KadMessage.about(KadMessage.Type.FIND_NODE, self.bytes());
-        new Round(around, peers, peer -> Optional.of(question), (from, answer, depth) -> false, () -> {}).begin();
+        new Round(around, peers, peer -> Optional.of(question), (from, answer, depth) -> false, then).begin();
     }
 
     private void answered(long number, Optional<IpAddress> seenAt, Optional<KadMessage> answer) {
@@ -209,7 +231,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void unanswered(long number) {
         Asks.Ask ask = asks.take(number);
         if (ask != null) {
-            if (table.failed(ask.peer()) && table.size() < config.closest()) {
+            // To give no answer is how a value is refused, by somebody who has answered a moment ago.
+            if (ask.type() != KadMessage.Type.PUT_VALUE
+                    && table.failed(ask.peer())
+                    && table.size() < config.closest()) {
                 lost(ask.peer());
             }
             ask.asker().failed(ask.peer());
@@ -273,22 +298,38 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return switch (wish) {
             case KadWish.FindPeer(PeerId peer) -> new PeerAim(peer, around::usable);
             case KadWish.Provide(Bytes multihash) -> {
+                checkKey(multihash, Serving.MULTIHASH_BYTES_MAX);
                 publish(wish);
                 providers.add(multihash, me(), Optional.empty(), env().nowNs());
                 yield new PlaceAim(multihash, Optional.of(KadMessage.provide(multihash, me())));
             }
             case KadWish.FindProviders(Bytes multihash, int enough) ->
-                new ProvidersAim(multihash, enough, self, this::reachable);
+                new ProvidersAim(checkKey(multihash, Serving.MULTIHASH_BYTES_MAX), enough, self, this::reachable);
             case KadWish.Put(Bytes key, Bytes value) -> {
+                checkKey(key, KadCodec.KEY_BYTES_MAX);
                 validators.check(key, value, env().epochMs());
                 publish(wish);
                 String now = Instant.ofEpochMilli(env().epochMs()).toString();
-                values.put(new KadRecord(key, value, now), self, env().nowNs());
+                if (serving.held(key, env().nowNs(), env().epochMs())
+                        .filter(held -> validators.isBetter(key, held, value))
+                        .isEmpty()) {
+                    values.put(new KadRecord(key, value, now), self, env().nowNs());
+                }
                 yield new PlaceAim(key, Optional.of(KadMessage.put(key, value)));
             }
-            case KadWish.Get(Bytes key, int enough) -> new ValueAim(key, enough, validators, env().epochMs());
-            case KadWish.Closest(Bytes key) -> new PlaceAim(key, Optional.empty());
+            case KadWish.Get(Bytes key, int enough) ->
+                new ValueAim(checkKey(key, KadCodec.KEY_BYTES_MAX), enough, validators, env().epochMs());
+            case KadWish.Closest(Bytes key) -> new PlaceAim(checkKey(key, KadCodec.KEY_BYTES_MAX), Optional.empty());
         };
+    }
+
+    /** Others would not answer, and be taken for gone. */
+    private static Bytes checkKey(Bytes key, int bytesMax) {
+        if (key.isEmpty() || key.length() > bytesMax) {
+            throw new IllegalArgumentException(
+                    "such a key has 1 to " + bytesMax + " bytes, not " + key.length() + "; use a hash of it");
+        }
+        return key;
     }
 
     private static Bytes nameOf(KadWish wish) {
@@ -301,7 +342,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     /** To be left anew after a while: those who keep it now may go, and others may come closer. */
     private void publish(KadWish wish) {
-        long atNs = env().nowNs() + config.republishNs();
+        publish(wish, env().nowNs() + config.republishNs());
+    }
+
+    private void publish(KadWish wish, long atNs) {
         published.put(nameOf(wish), new Published(wish, atNs));
         due.setNoLaterThan(Due.REPUBLISH, atNs);
     }
@@ -371,17 +415,35 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void republish(long nowNs) {
         for (Published one : new ArrayList<>(published.values())) {
             if (one.atNs <= nowNs) {
-                chores.add(() -> {
-                    try {
-                        chore = new Quest(around, aim(one.wish), news -> {});
-                        chore.begin(me(), List.of());
-                    } catch (IllegalArgumentException expired) {
-                        published.remove(nameOf(one.wish));
-                    }
-                });
+                // It waits for its turn once, however many others become due meanwhile.
+                published.put(nameOf(one.wish), new Published(one.wish, Env.NEVER));
+                chores.add(() -> leaveAnew(one.wish));
             } else {
                 due.setNoLaterThan(Due.REPUBLISH, one.atNs);
             }
+        }
+    }
+
+    private boolean isPublished(KadWish wish) {
+        Published present = published.get(nameOf(wish));
+        return present != null && present.wish.equals(wish);
+    }
+
+    private void leaveAnew(KadWish wish) {
+        if (!isPublished(wish)) {
+            return;
+        }
+        try {
+            chore = new Quest(around, aim(wish), news -> {
+                if (news instanceof KadNews.Failed && isPublished(wish)) {
+                    env().out(new KadOutput.Count("kad-not-republished"));
+                    publish(wish, env().nowNs() + Math.min(config.refreshNs(), config.republishNs()));
+                }
+            });
+            chore.begin(me(), List.of());
+        } catch (IllegalArgumentException expired) {
+            env().out(new KadOutput.Count("kad-own-value-expired"));
+            published.remove(nameOf(wish));
         }
     }
 

@@ -11,15 +11,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Where a peer can be reached: it says so itself, or several others do. */
+/** Where a peer can be reached: where it answers, or else all that others say. Many may agree on an address that it has left. */
 final class PeerAim implements Aim {
-    /** So many agree before nobody else is asked. */
-    private static final int TELLERS = 3;
 
     private final PeerId wanted;
     private final UnaryOperator<List<KadPeer>> usable;
     private final Set<Multiaddr> addresses = new LinkedHashSet<>();
-    private int tellers;
 
     /** @param usable leaves out where we may not go */
     PeerAim(PeerId wanted, UnaryOperator<List<KadPeer>> usable) {
@@ -41,11 +38,8 @@ final class PeerAim implements Aim {
         Optional<KadPeer> told = usable.apply(answer.closer()).stream()
                 .filter(peer -> peer.id().equals(wanted))
                 .findFirst();
-        told.ifPresent(peer -> {
-            tellers++;
-            learn(peer, tell);
-        });
-        return tellers >= TELLERS;
+        told.ifPresent(peer -> learn(peer, tell));
+        return false;
     }
 
     private void learn(KadPeer peer, Consumer<KadNews> tell) {

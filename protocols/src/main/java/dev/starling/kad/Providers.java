@@ -2,9 +2,11 @@ package dev.starling.kad;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,6 +20,9 @@ import java.util.TreeMap;
  * has not said so for longest.
  */
 final class Providers {
+    /** Of one entry; sixteen ordinary addresses have room. */
+    private static final int ADDRESS_BYTES_MAX = 1024;
+
     private record Said(KadPeer peer, Optional<IpAddress> network, long sinceNs) {}
 
     private final KadConfig.Store config;
@@ -52,11 +57,11 @@ final class Providers {
         }
         Map<PeerId, Said> here = held.get(place);
         if (here != null && network.isPresent()) {
-            long neighbours = here.values().stream()
+            List<Said> neighbours = here.values().stream()
                     .filter(said -> said.network.equals(network))
-                    .count();
-            if (neighbours >= networkMax) {
-                return false;
+                    .toList();
+            if (neighbours.size() >= networkMax) {
+                remove(place, neighbours.getFirst().peer.id());
             }
         }
         if (here != null && here.size() >= config.providersOfKey()) {
@@ -71,13 +76,13 @@ final class Providers {
                     held.lastEntry().getValue().keySet().iterator().next());
         }
         held.computeIfAbsent(place, none -> new LinkedHashMap<>())
-                .put(provider.id(), new Said(provider, network, nowNs));
+                .put(provider.id(), new Said(brief(provider), network, nowNs));
         ofSender.merge(provider.id(), 1, Integer::sum);
         size++;
         return true;
     }
 
-    private void remove(KadKey place, PeerId provider) {
+    void remove(KadKey place, PeerId provider) {
         Map<PeerId, Said> here = held.get(place);
         if (here != null && here.remove(provider) != null) {
             forgotten(provider);
@@ -87,19 +92,32 @@ final class Providers {
         }
     }
 
+    private static KadPeer brief(KadPeer provider) {
+        List<Multiaddr> kept = new ArrayList<>();
+        int room = ADDRESS_BYTES_MAX;
+        for (Multiaddr address : provider.addresses()) {
+            if (address.bytes().length() <= room) {
+                room -= address.bytes().length();
+                kept.add(address);
+            }
+        }
+        return kept.size() == provider.addresses().size() ? provider : new KadPeer(provider.id(), kept);
+    }
+
     private void forgotten(PeerId provider) {
         size--;
         ofSender.computeIfPresent(provider, (sender, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Who has it, the latest last; after a while without addresses, which may have changed. */
+    /** Who has it, the latest first, who is most likely there still; after a while without addresses, which may have changed. */
     List<KadPeer> of(Bytes multihash, long nowNs) {
         return held.getOrDefault(KadKey.of(multihash), Map.of()).values().stream()
                 .filter(said -> nowNs - said.sinceNs < config.lifeNs())
                 .map(said -> nowNs - said.sinceNs < config.addressesNs()
                         ? said.peer
                         : new KadPeer(said.peer.id(), List.of()))
-                .toList();
+                .toList()
+                .reversed();
     }
 
     /** Lets go of what has been said too long ago. */

@@ -66,7 +66,7 @@ final class RoutingTable {
         Bucket bucket = bucket(peer.key());
         int known = bucket.find(peer.id());
         if (known >= 0) {
-            bucket.heard(known, peer, nowNs);
+            bucket.heard(known, nowNs);
             return false;
         }
         IpAddress network = network(seenAt);
@@ -80,6 +80,15 @@ final class RoutingTable {
         }
         bucket.waits(peer, network, nowNs, config.spares());
         return false;
+    }
+
+    /** A peer says itself where it is. What others say of one who is known changes nothing. */
+    void moved(KadPeer peer) {
+        Bucket bucket = bucket(peer.key());
+        int known = bucket.find(peer.id());
+        if (known >= 0) {
+            bucket.moved(known, peer);
+        }
     }
 
     /** The network of a peer, where it is counted. */
@@ -132,7 +141,8 @@ final class RoutingTable {
         Bucket bucket = bucket(peer.key());
         bucket.waitsNoMore(peer);
         int known = bucket.find(peer.id());
-        if (known < 0) {
+        // Who was looked for where somebody else has sent us may well be where we know it.
+        if (known < 0 || !peer.addresses().containsAll(bucket.peer(known).addresses())) {
             return false;
         }
         boolean gone = bucket.failed(known) >= config.failures();

@@ -5,6 +5,7 @@ import dev.starling.kad.search.Lookup;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +37,8 @@ final class Search implements Stage, Asks.Asker {
                 config.atOnce(),
                 config.paths(),
                 config.asksMax(),
-                KadPeer::key);
+                KadPeer::key,
+                (one, other) -> Collections.disjoint(one.addresses(), other.addresses()));
     }
 
     /** For nothing but the peers around a key. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Answers others from the routing table and from what was left here. */
@@ -30,7 +31,7 @@ final class Serving {
     /** What is said again within that is not written down again. */
     private static final long WRITTEN_NS = 3600 * 1_000_000_000L;
 
-    private static final int MULTIHASH_BYTES_MAX = 80;
+    static final int MULTIHASH_BYTES_MAX = 80;
     /** Of one peer; a lookup asks each once. */
     private static final int ASKS_PER_SECOND = 50;
 
@@ -43,6 +44,7 @@ final class Serving {
     private final Validators validators;
     private final int closest;
     private final UnaryOperator<KadPeer> reachable;
+    private final Predicate<IpAddress> counted;
     private final RateTable<PeerId> rates = RateTable.perSecond(ASKS_PER_SECOND, ASKS_BURST, ASKERS_MAX);
 
     /** @param reachable leaves out addresses where nobody should be sent */
@@ -52,7 +54,9 @@ final class Serving {
             Providers providers,
             Validators validators,
             int closest,
-            UnaryOperator<KadPeer> reachable) {
+            UnaryOperator<KadPeer> reachable,
+            Predicate<IpAddress> counted) {
+        this.counted = counted;
         this.table = table;
         this.values = values;
         this.providers = providers;
@@ -157,7 +161,7 @@ final class Serving {
         } catch (IllegalArgumentException invalid) {
             throw new Refused("invalid-value");
         }
-        Optional<Bytes> held = values.get(key, nowNs).map(KadRecord::value);
+        Optional<Bytes> held = held(key, nowNs, epochMs);
         if (held.isPresent() && !held.get().equals(value) && !validators.isBetter(key, value, held.get())) {
             throw new Refused("older-value");
         }
@@ -171,6 +175,17 @@ final class Serving {
         return !again;
     }
 
+    /** The value that is kept, while it may stand there: one that has run out keeps no other away. */
+    Optional<Bytes> held(Bytes key, long nowNs, long epochMs) {
+        Optional<Bytes> held = values.get(key, nowNs).map(KadRecord::value);
+        try {
+            held.ifPresent(value -> validators.check(key, value, epochMs));
+            return held;
+        } catch (IllegalArgumentException runOut) {
+            return Optional.empty();
+        }
+    }
+
     /** Nobody speaks for others. Returns whether it is news. */
     private boolean provide(KadInput.Asked asked, long nowNs) throws Refused {
         if (asked.question().key().length() > MULTIHASH_BYTES_MAX) {
@@ -182,7 +197,7 @@ final class Serving {
         if (provider.isEmpty()) {
             throw new Refused("not-the-provider");
         }
-        Optional<IpAddress> network = asked.seenAt().map(IpAddress::prefix);
+        Optional<IpAddress> network = asked.seenAt().filter(counted).map(IpAddress::prefix);
         boolean again = providers.isSince(asked.question().key(), asked.from(), nowNs - WRITTEN_NS);
         if (!providers.add(asked.question().key(), reachable.apply(provider.get()), network, nowNs)) {
             throw new Refused("no-room");

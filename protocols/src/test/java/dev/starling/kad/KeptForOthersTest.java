@@ -92,4 +92,24 @@ final class KeptForOthersTest {
                         providers.add(Bytes.utf8("x" + i), new KadPeer(Town.id(i), List.of()), Optional.empty(), 0));
         assertThat(providers.size()).isEqualTo(60);
     }
+
+    @Test
+    void the_latest_provider_of_a_network_takes_the_place_of_its_first_and_is_named_first() {
+        Providers providers = new Providers(SELF, limits(0, 0, 60, 20, 10), 3);
+        Bytes key = Bytes.utf8("popular");
+        Optional<IpAddress> network = Optional.of(IpAddress.ofIpv4(0x0b000000));
+        IntStream.range(0, 5).forEach(i -> providers.add(key, new KadPeer(Town.id(i), List.of()), network, i));
+        assertThat(providers.of(key, 5)).extracting(KadPeer::id).containsExactly(Town.id(4), Town.id(3), Town.id(2));
+    }
+
+    @Test
+    void a_provider_has_a_kibibyte_for_its_addresses() {
+        Providers providers = new Providers(SELF, limits(0, 0, 10, 10, 10), 10);
+        Bytes key = Bytes.utf8("key");
+        List<Multiaddr> addresses = IntStream.range(1, 17)
+                .mapToObj(i -> Multiaddr.parse("/dns4/" + "long.".repeat(45) + "example/tcp/" + i))
+                .toList();
+        providers.add(key, new KadPeer(Town.id(1), addresses), Optional.empty(), 0);
+        assertThat(providers.of(key, 0).getFirst().addresses()).hasSize(4);
+    }
 }

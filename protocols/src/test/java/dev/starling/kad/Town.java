@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 /** Some members of a network who reach each other in 20 ms; whoever is dead does not answer within five seconds. */
 final class Town {
     static final long MS = 1_000_000;
-    private static final long WAY_NS = 20 * MS;
+
     private static final long TIMEOUT_NS = 5000 * MS;
 
     private record Event(long atNs, long order, Runnable what) {}
@@ -37,6 +37,7 @@ final class Town {
     private final List<Citizen> all = new ArrayList<>();
     private final SplittableRandom random;
     final KadConfig config;
+    long wayNs = 20 * MS;
     private long order;
     private long nowNs;
 
@@ -163,11 +164,11 @@ final class Town {
         private void ask(long number, KadPeer to, KadMessage question) {
             asked.add(question);
             Citizen other = citizens.get(to.id());
-            if (other == null || other.dead) {
+            if (other == null || other.dead || !to.addresses().containsAll(other.peer.addresses())) {
                 at(nowNs + TIMEOUT_NS, () -> give(new KadInput.Unanswered(number)));
                 return;
             }
-            at(nowNs + WAY_NS, () -> other.hear(this, number, question));
+            at(nowNs + wayNs, () -> other.hear(this, number, question));
         }
 
         private void hear(Citizen from, long number, KadMessage question) {
@@ -188,7 +189,7 @@ final class Town {
                 return;
             }
             at(
-                    nowNs + WAY_NS,
+                    nowNs + wayNs,
                     () -> question.from.give(
                             refused
                                     ? new KadInput.Unanswered(question.number)

@@ -209,4 +209,33 @@ final class DhtTest {
         Dht.on(seed, DhtOptions.of("/chat"));
         Dht.on(seed, DhtOptions.lan());
     }
+
+    @Test
+    void a_name_holds_for_as_long_as_its_peer_is_open() {
+        Dht keeper = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Peer site = joining();
+        Dht.on(site).publish("/ipfs/one").await(SOON);
+        world.run(Dht.NAME_HOLDS.plusHours(1));
+        assertThat(keeper.resolve(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
+    }
+
+    @Test
+    void a_path_that_is_too_long_for_a_name_is_refused_with_the_reason() {
+        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Quest<List<KadPeer>> publishing = Dht.on(joining()).publish("/".repeat(5000));
+        assertThat(catchThrowableOfType(PeerException.class, () -> publishing.await(SOON)))
+                .hasMessageContaining("1 to 4096 bytes, not 5000");
+    }
+
+    @Test
+    void a_listener_that_throws_ends_its_own_search_and_no_other() {
+        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht dht = Dht.on(joining());
+        Quest<List<KadPeer>> search = dht.closest(CONTENT.bytes()).onNews(news -> {
+            throw new IllegalStateException("nobody reads");
+        });
+        assertThat(catchThrowableOfType(RuntimeException.class, () -> search.await(SOON)))
+                .hasMessageContaining("nobody reads");
+        assertThat(dht.closest(CONTENT.bytes()).await(SOON)).hasSize(1);
+    }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,12 @@ public final class Lookup<P> {
     }
 
     private static final class Candidate<P> {
-        final P peer;
+        P peer;
+        /** The same peer at another place, as somebody else has told of it. */
+        @Nullable
+        P second;
+
+        boolean askedAgain;
         final KadKey key;
         State state = State.HEARD;
         /** By which it is asked. */
@@ -62,6 +68,7 @@ public final class Lookup<P> {
     private final int closest;
     private final int asksMax;
     private final Function<? super P, KadKey> keyOf;
+    private final BiPredicate<? super P, ? super P> elsewhere;
     private final List<Path<P>> paths = new ArrayList<>();
     private final Map<P, Candidate<P>> all = new HashMap<>();
     private int asked;
@@ -74,6 +81,24 @@ public final class Lookup<P> {
      * @param asksMax how many are asked at most
      */
     public Lookup(KadKey target, int closest, int atOnce, int paths, int asksMax, Function<? super P, KadKey> keyOf) {
+        this(target, closest, atOnce, paths, asksMax, keyOf, (one, other) -> false);
+    }
+
+    /**
+     * The same where peers are told of with their places. Who fails at the first is asked once more at another, or one wrong address
+     * would hide a peer from all paths.
+     *
+     * @param elsewhere whether two words on the same peer lead to different places
+     */
+    public Lookup(
+            KadKey target,
+            int closest,
+            int atOnce,
+            int paths,
+            int asksMax,
+            Function<? super P, KadKey> keyOf,
+            BiPredicate<? super P, ? super P> elsewhere) {
+        this.elsewhere = elsewhere;
         this.target = target;
         this.closest = closest;
         this.asksMax = asksMax;
@@ -101,6 +126,11 @@ public final class Lookup<P> {
         if (candidate == null) {
             candidate = new Candidate<>(peer, keyOf.apply(peer), depth);
             all.put(peer, candidate);
+        } else if (candidate.state != State.ANSWERED
+                && candidate.second == null
+                && elsewhere.test(candidate.peer, peer)) {
+            candidate.second = peer;
+            tryElsewhere(candidate);
         }
         int from = 0;
         int to = path.known.size();
@@ -120,7 +150,16 @@ public final class Lookup<P> {
         return from == 0;
     }
 
-    /** Whom to ask now; each is returned once. */
+    private void tryElsewhere(Candidate<P> candidate) {
+        P second = candidate.second;
+        if (second != null && candidate.state == State.FAILED && !candidate.askedAgain) {
+            candidate.askedAgain = true;
+            candidate.peer = second;
+            candidate.state = State.HEARD;
+        }
+    }
+
+    /** Whom to ask now; each is returned once for a place. */
     public List<P> next() {
         List<P> now = new ArrayList<>();
         for (Path<P> path : paths) {
@@ -172,7 +211,7 @@ public final class Lookup<P> {
         path.inVain = nearer ? 0 : path.inVain + 1;
     }
 
-    /** A peer takes its time: it may still answer, but is not waited for. */
+    /** A peer takes its time: it may still answer, but is waited for only where half of the closest do. */
     public void slow(P peer) {
         done(peer, State.SLOW);
     }
@@ -189,6 +228,7 @@ public final class Lookup<P> {
                 candidate.path.underWay--;
             }
             candidate.state = state;
+            tryElsewhere(candidate);
         }
     }
 
@@ -202,7 +242,20 @@ public final class Lookup<P> {
         if (stopped) {
             return true;
         }
-        return paths.stream().noneMatch(this::isOpen);
+        return paths.stream().noneMatch(this::isOpen) && !areClosestSlow();
+    }
+
+    /** Where half of them take their time it is our own line that is slow, and without them nothing is known. */
+    private boolean areClosestSlow() {
+        List<Candidate<P>> nearest = all.values().stream()
+                .filter(candidate -> candidate.state == State.ANSWERED || candidate.state == State.SLOW)
+                .sorted(Comparator.comparing(candidate -> candidate.key, target::compareDistance))
+                .limit(closest)
+                .toList();
+        long slow = nearest.stream()
+                .filter(candidate -> candidate.state == State.SLOW)
+                .count();
+        return slow > 0 && 2 * slow >= nearest.size();
     }
 
     /** Whether one of a path's closest is still to be asked or heard. */

@@ -58,21 +58,53 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     }
 
     /**
-     * Reads a record and checks whose it is. Fields outside of the signed data are not looked at.
+     * Reads a record and checks whose it is. Fields outside of the signed data have to agree with it.
      *
      * @param name the key whose word it has to be
      * @throws IllegalArgumentException when it is not, or no record
      */
     public static IpnsRecord open(PeerId name, Bytes encoded) {
         Entry entry = Entry.read(encoded);
-        PublicKey signer = PublicKey.of(name.inlineKey().orElse(entry.key));
+        PublicKey signer = PublicKey.of(entry.key.isEmpty() ? name.inlineKey().orElse(entry.key) : entry.key);
         if (!signer.peerId().equals(name)) {
             throw new IllegalArgumentException("the record is of " + signer.peerId() + ", not of " + name);
         }
         if (entry.data.isEmpty() || !signer.verify(signed(entry.data), entry.signature.shared())) {
             throw new IllegalArgumentException("the record of " + name + " is not signed by it");
         }
-        return of(DagCbor.read(entry.data));
+        DagCbor.Fields fields = DagCbor.read(entry.data);
+        if (!agrees(encoded, fields)) {
+            throw new IllegalArgumentException("the record of " + name + " says something else than it has signed");
+        }
+        return of(fields);
+    }
+
+    /** Others refuse a record whose fields of version 1 were changed; kept here, it would stand in the way of the true one. */
+    private static boolean agrees(Bytes encoded, DagCbor.Fields signed) {
+        Bytes value = Bytes.EMPTY;
+        Bytes signature = Bytes.EMPTY;
+        Bytes validity = Bytes.EMPTY;
+        long type = 0;
+        long sequence = 0;
+        long ttlNs = 0;
+        ProtoReader in = ProtoReader.of(encoded);
+        while (in.next()) {
+            switch (in.field()) {
+                case 1 -> value = in.bytes(BYTES_MAX);
+                case 2 -> signature = in.bytes(BYTES_MAX);
+                case 3 -> type = in.number();
+                case 4 -> validity = in.bytes(BYTES_MAX);
+                case 5 -> sequence = in.number();
+                case 6 -> ttlNs = in.number();
+                default -> in.skip();
+            }
+        }
+        return (value.isEmpty() && signature.isEmpty())
+                || (value.equals(signed.bytes("Value"))
+                        && validity.equals(signed.bytes("Validity"))
+                        && type == signed.number("ValidityType")
+                        && sequence == signed.number("Sequence")
+                        && ttlNs == signed.number("TTL"));
     }
 
     /** What a record says that was checked before. */

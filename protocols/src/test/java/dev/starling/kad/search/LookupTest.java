@@ -2,7 +2,10 @@ package dev.starling.kad.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
 import dev.starling.kad.wire.KadKey;
+import dev.starling.kad.wire.KadPeer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -139,5 +142,28 @@ final class LookupTest {
         assertThat(zero.commonBits(new KadKey(0, 0, 0, 1))).isEqualTo(255);
         assertThat(zero.commonBits(zero)).isEqualTo(KadKey.BITS);
         assertThat(zero.distance(far)).isEqualTo(0.5);
+    }
+
+    @Test
+    void who_is_not_at_the_first_address_is_asked_once_at_another() {
+        KadPeer teller = new KadPeer(Identity.generate(random).peerId(), List.of());
+        KadPeer wrong =
+                new KadPeer(Identity.generate(random).peerId(), List.of(Multiaddr.parse("/ip4/192.0.2.1/tcp/1")));
+        KadPeer right = new KadPeer(wrong.id(), List.of(Multiaddr.parse("/ip4/192.0.2.2/tcp/1")));
+        Lookup<KadPeer> lookup = new Lookup<>(
+                target,
+                K,
+                10,
+                3,
+                256,
+                KadPeer::key,
+                (one, other) -> !one.addresses().equals(other.addresses()));
+        lookup.begin(List.of(wrong, teller));
+        assertThat(lookup.next()).hasSize(2);
+        lookup.failed(wrong);
+        lookup.answered(teller, List.of(right));
+        assertThat(lookup.next()).singleElement().isSameAs(right);
+        lookup.failed(right);
+        assertThat(lookup.isOver()).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Identity;
 import java.time.Instant;
 import java.util.SplittableRandom;
@@ -87,5 +88,22 @@ final class IpnsRecordTest {
         }
         String deep = "a16161" + "81".repeat(5000) + "00";
         assertThatIllegalArgumentException().isThrownBy(() -> DagCbor.read(Bytes.fromHex(deep)));
+    }
+
+    @Test
+    void fields_of_version_1_have_to_agree_with_what_is_signed() {
+        assertThat(IpnsRecord.open(SITE.peerId(), withVersion1(RECORD.value()))).isEqualTo(RECORD);
+        assertThatIllegalArgumentException().isThrownBy(() -> IpnsRecord.open(SITE.peerId(), withVersion1("/other")));
+    }
+
+    private static Bytes withVersion1(String value) {
+        return Bytes.concat(
+                new ProtoWriter()
+                        .text(1, value)
+                        .text(4, UNTIL.toString())
+                        .number(5, RECORD.sequence())
+                        .number(6, RECORD.ttlNs())
+                        .toBytes(),
+                RECORD.seal(SITE));
     }
 }
