@@ -30,11 +30,13 @@ final class RoughNetworkTest {
     }
 
     @Test
-    void on_a_line_where_every_answer_takes_two_seconds_the_closest_are_found() {
+    void on_a_line_where_every_answer_takes_four_seconds_the_closest_are_found() {
         Town large = new Town(2, KadConfig.DEFAULT).settle(60).run(60);
         List<KadPeer> closest = done(large.citizen(0), new KadWish.Closest(KEY));
-        large.wayNs = 1000 * Town.MS;
+        large.wayNs = 2000 * Town.MS;
         assertThat(done(large.citizen(0), new KadWish.Closest(KEY))).containsAll(closest.subList(0, 10));
+        town.wayNs = large.wayNs;
+        assertThat(done(one, new KadWish.Closest(KEY))).containsExactly(other.peer);
     }
 
     @Test

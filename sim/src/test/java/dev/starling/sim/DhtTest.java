@@ -235,7 +235,7 @@ final class DhtTest {
             throw new IllegalStateException("nobody reads");
         });
         assertThat(catchThrowableOfType(RuntimeException.class, () -> search.await(SOON)))
-                .hasMessageContaining("nobody reads");
+                .hasMessageContaining("listener threw");
         assertThat(dht.closest(CONTENT.bytes()).await(SOON)).hasSize(1);
     }
 }
