@@ -85,9 +85,45 @@ final class RelayBookTest {
         while (book.open(PEERS.get(0), HOME, PEERS.get(1), 0) == RelayStatus.OK) {
             served++;
         }
-        assertThat(served).isEqualTo(30);
+        assertThat(served).isEqualTo(128);
+        assertThat(book.reserve(PEERS.get(0), HOME, 0))
+                .as("calls cost no place")
+                .isEqualTo(RelayStatus.OK);
         assertThat(book.open(PEERS.get(2), HOME, PEERS.get(1), 0)).isEqualTo(RelayStatus.OK);
         book.reserve(PEERS.get(1), OFFICE, 121 * SECOND);
         assertThat(book.open(PEERS.get(0), HOME, PEERS.get(1), 121 * SECOND)).isEqualTo(RelayStatus.OK);
+    }
+
+    @Test
+    void a_full_office_gets_its_places_and_keeps_them() {
+        RelayBook book = book(512, 300, 8, 8);
+        Random random = new Random(4);
+        List<PeerId> office = Stream.generate(() -> Identity.generate(random).peerId())
+                .limit(300)
+                .toList();
+        for (long seconds = 0; seconds < 1800; seconds += 30) {
+            for (PeerId peer : office) {
+                assertThat(book.reserve(peer, OFFICE, seconds * SECOND)).isEqualTo(RelayStatus.OK);
+            }
+        }
+    }
+
+    @Test
+    void neither_the_addresses_of_one_ipv6_network_nor_moving_there_gives_more_places() {
+        RelayBook book = book(8, 1, 8, 8);
+        Optional<IpAddress> beside = Optional.of(IpAddress.parse("2001:db8::2"));
+        book.reserve(PEERS.get(0), Optional.of(IpAddress.parse("2001:db8::1")), 0);
+        assertThat(book.reserve(PEERS.get(1), beside, 0)).isEqualTo(RelayStatus.RESERVATION_REFUSED);
+        assertThat(book.reserve(PEERS.get(1), HOME, 0)).isEqualTo(RelayStatus.OK);
+        assertThat(book.reserve(PEERS.get(1), beside, 0)).isEqualTo(RelayStatus.RESERVATION_REFUSED);
+    }
+
+    @Test
+    void many_names_at_one_address_fill_neither_the_relay_nor_whom_they_call() {
+        for (RelayBook book : List.of(book(8, 8, 8, 100), book(8, 8, 100, 8))) {
+            book.reserve(PEERS.get(0), HOME, 0);
+            PEERS.subList(2, 12).forEach(caller -> book.open(caller, OFFICE, PEERS.get(0), 0));
+            assertThat(book.open(PEERS.get(1), HOME, PEERS.get(0), 0)).isEqualTo(RelayStatus.OK);
+        }
     }
 }
