@@ -207,6 +207,9 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             talk.waitNs *= 2;
             env().out(new DatagramOutput.Send<>(
                     0, new Endpoint(config.router(), ask.port()), ask.question().clone()));
+            if (ask.port() == GatewayText.SEARCH_PORT && talk.tries > 1) {
+                env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody()));
+            }
         }
     }
 

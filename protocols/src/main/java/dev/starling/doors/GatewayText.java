@@ -5,6 +5,8 @@ import dev.starling.core.IpAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,6 +15,10 @@ final class GatewayText {
     /** Where devices hear searches. */
     static final int SEARCH_PORT = 1900;
 
+    /** Where all devices of the network hear them; those of UPnP 1.0 need not hear any other. */
+    static final Endpoint EVERYBODY = new Endpoint(IpAddress.parse("239.255.255.250"), SEARCH_PORT);
+
+    private static final int SERVICES_MAX = 4;
     private static final String DEVICE = "urn:schemas-upnp-org:device:InternetGatewayDevice:1";
 
     /** What an address of the router names. */
@@ -27,6 +33,12 @@ final class GatewayText {
     static byte[] search(IpAddress router) {
         return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + new Endpoint(router, SEARCH_PORT)
                 + "\r\nMAN: \"ssdp:discover\"\r\nST: " + DEVICE + "\r\n\r\n");
+    }
+
+    /** Sent to {@link #EVERYBODY}, who answers within a second. */
+    static byte[] searchEverybody() {
+        return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + EVERYBODY + "\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: "
+                + DEVICE + "\r\n\r\n");
     }
 
     static byte[] get(IpAddress router, Place place) {
@@ -48,7 +60,7 @@ final class GatewayText {
                 + "\"\r\nCONTENT-LENGTH: " + body.length() + "\r\nCONNECTION: close\r\n\r\n" + body);
     }
 
-    /** All that is written here is ASCII: what comes from the router is checked by {@link #place} and {@link #control}. */
+    /** All that is written here is ASCII: what comes from the router is checked by {@link #place} and {@link #controls}. */
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
@@ -75,21 +87,29 @@ final class GatewayText {
     }
 
     /**
-     * The service that maps ports, in a description.
+     * The services that map ports, in a description.
      *
      * @param from where the description was, which addresses in it are relative to
      */
-    static Optional<Control> control(byte[] description, Place from, IpAddress router) {
-        for (Map<String, String> element : XmlFields.of(description).orElseGet(java.util.List::of)) {
+    static List<Control> controls(byte[] description, Place from, IpAddress router) {
+        List<Map<String, String>> elements = XmlFields.of(description).orElseGet(List::of);
+        // UPnP 1.0 may take calls at another port than that of the description.
+        Place root = elements.stream()
+                .flatMap(element -> place(element.getOrDefault("URLBase", ""), router).stream())
+                .findFirst()
+                .orElse(from);
+        String base = "http://" + new Endpoint(router, root.port()) + root.path();
+        List<Control> found = new ArrayList<>();
+        for (Map<String, String> element : elements) {
             String service = element.getOrDefault("serviceType", "");
             String url = element.get("controlURL");
             if (url != null && service.matches("urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]")) {
-                // An URLBase, which UPnP 1.1 has dropped, could only name the same place: nobody else is asked.
-                String base = "http://" + new Endpoint(router, from.port()) + from.path();
-                return resolved(base, url).flatMap(all -> place(all, router)).map(place -> new Control(place, service));
+                resolved(base, url)
+                        .flatMap(all -> place(all, router))
+                        .ifPresent(place -> found.add(new Control(place, service)));
             }
         }
-        return Optional.empty();
+        return found.stream().limit(SERVICES_MAX).toList();
     }
 
     private static Optional<String> resolved(String base, String url) {

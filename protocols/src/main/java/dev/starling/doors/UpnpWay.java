@@ -59,14 +59,28 @@ final class UpnpWay implements Way {
 
     private Step describe(Place place) {
         return new Step.Ask(true, place.port(), GatewayText.get(router, place), (data, nowNs) -> {
-            control = HttpAnswer.of(data)
+            List<Control> all = HttpAnswer.of(data)
                     .filter(answer -> answer.status() == 200)
-                    .flatMap(answer -> GatewayText.control(answer.body(), place, router))
-                    .orElse(null);
-            return control == null
-                    ? new Step.Refused("its description has no service that maps ports")
-                    : new Step.Done();
+                    .map(answer -> GatewayText.controls(answer.body(), place, router))
+                    .orElseGet(List::of);
+            return all.isEmpty() ? new Step.Refused("its description has no service that maps ports") : choose(all);
         });
+    }
+
+    /** A router for DSL lists a service for each kind of line; the one in use has an outer address. */
+    private Step choose(List<Control> left) {
+        control = left.getFirst();
+        List<Control> others = left.subList(1, left.size());
+        if (others.isEmpty()) {
+            return new Step.Done();
+        }
+        return call(
+                "GetExternalIPAddress",
+                Map.of(),
+                fields -> ip(fields.getOrDefault("NewExternalIPAddress", "")).isPresent()
+                        ? new Step.Done()
+                        : choose(others),
+                code -> choose(others));
     }
 
     /** A call; what it answers with, or a number for why not. */

@@ -19,7 +19,7 @@
  * {@link dev.starling.doors.DoorMachine} speaks in datagrams, and in calls ({@link dev.starling.doors.DoorEvent.Call}) that whoever
  * runs it makes over TCP. It talks to the one router that it was given and believes nobody else. {@link dev.starling.doors.PortService} is a
  * router's side of PCP and NAT-PMP, for simulated homes. Left out: IPv6 (pinholes), PCP's
- * PEER, filters and third parties, searches and announcements by multicast (docs/protocol/doors.md).
+ * PEER, filters and third parties, announcements by multicast (docs/protocol/doors.md).
  */
 @NullMarked
 package dev.starling.doors;

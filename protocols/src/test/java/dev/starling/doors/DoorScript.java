@@ -42,8 +42,8 @@ public final class DoorScript implements Home.Router {
     public static void texts(byte[] input) {
         HttpAnswer.of(input).ifPresent(answer -> assertThat(answer.body()).hasSizeLessThanOrEqualTo(input.length));
         assertThat(HttpAnswer.isWhole(input) && HttpAnswer.of(input).isEmpty()).isFalse();
-        GatewayText.control(input, new GatewayText.Place(80, "/"), Home.ROUTER)
-                .ifPresent(control -> assertThat(control.place().path()).matches("/[!-~]*"));
+        GatewayText.controls(input, new GatewayText.Place(80, "/"), Home.ROUTER)
+                .forEach(control -> assertThat(control.place().path()).matches("/[!-~]*"));
     }
 
     /** Runs one script. */

@@ -70,10 +70,11 @@ final class Home implements Env<DatagramOutput<DoorEvent>> {
         for (DatagramOutput<DoorEvent> output : done) {
             switch (output) {
                 case DatagramOutput.Send<DoorEvent>(int socket, Endpoint to, byte[] data) -> {
-                    if (!to.ip().equals(ROUTER)) {
+                    if (!to.ip().equals(ROUTER) && !to.equals(GatewayText.EVERYBODY)) {
                         throw new AssertionError("somebody else is asked: " + to);
                     }
-                    router.datagram(to.port(), data, nowNs).forEach(answer -> later(() -> received(to, answer)));
+                    router.datagram(to.port(), data, nowNs)
+                            .forEach(answer -> later(() -> received(new Endpoint(ROUTER, to.port()), answer)));
                 }
                 case DatagramOutput.Notify<DoorEvent>(DoorEvent.Call(long number, int port, Bytes request)) -> {
                     byte[] answer = router.call(port, request.toArray());

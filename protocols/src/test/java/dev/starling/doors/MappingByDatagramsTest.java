@@ -197,7 +197,9 @@ final class MappingByDatagramsTest {
         home.tell(new DoorCommand.Open(new Door(Door.Kind.UDP, 9001)));
         open();
         assertThat(home.told(DoorEvent.Failed.class)).hasSize(2);
-        assertThat(asked).hasSize(3 * 4);
+        assertThat(asked)
+                .as("four tries of three ways, and three searches by multicast")
+                .hasSize(3 * 4 + 3);
     }
 
     @Test

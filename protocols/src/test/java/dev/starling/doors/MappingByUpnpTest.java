@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine beside a router that speaks UPnP only: search, description, calls. */
@@ -31,6 +32,7 @@ final class MappingByUpnpTest {
         String location = LOCATION;
         String description = DESCRIPTION;
         boolean chunked;
+        boolean onlyMulticast;
         int port = 5000;
         final List<Integer> taken = new ArrayList<>();
         boolean onlyPermanent;
@@ -38,7 +40,8 @@ final class MappingByUpnpTest {
 
         @Override
         public List<byte[]> datagram(int port, byte[] data, long nowNs) {
-            return port == 1900
+            boolean toAll = new String(data, StandardCharsets.US_ASCII).contains("HOST: 239.255.255.250:1900");
+            return port == 1900 && (toAll || !onlyMulticast)
                     ? List.of(bytes("HTTP/1.1 200 OK\r\nST: x\r\nLocation: " + location + "\r\nEXT:\r\n\r\n"))
                     : List.of();
         }
@@ -51,6 +54,9 @@ final class MappingByUpnpTest {
             String text = new String(request, StandardCharsets.US_ASCII);
             if (text.startsWith("GET /rootDesc.xml HTTP/1.1\r\nHOST: 192.168.1.1:" + port + "\r\n")) {
                 return answer("200 OK", description);
+            }
+            if (text.startsWith("POST /idle ")) {
+                return soap("200 OK", "<NewExternalIPAddress>0.0.0.0</NewExternalIPAddress>");
             }
             assertThat(text).startsWith("POST /ctl HTTP/1.1\r\n");
             String action = text.replaceAll("(?s).*SOAPACTION: \"" + SERVICE + "#(\\w+)\".*", "$1");
@@ -213,5 +219,28 @@ final class MappingByUpnpTest {
         assertThat(XmlFields.of(bytes(""))).isEmpty();
         assertThat(XmlFields.of(bytes("<a><b> 1 </b><c>&amp;</c></a>")))
                 .hasValueSatisfying(fields -> assertThat(fields).containsExactly(java.util.Map.of("b", "1", "c", "&")));
+    }
+
+    @Test
+    void a_router_that_hears_only_searches_by_multicast_is_found() {
+        router.onlyMulticast = true;
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @Test
+    void of_several_lines_the_one_in_use_is_taken() {
+        router.description =
+                DESCRIPTION.replace("Layer3Forwarding", "WANPPPConnection").replace("/wrong", "/idle");
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.168.1.1, 6000", "192.168.1.9, 5000"})
+    void calls_go_to_the_base_that_a_description_names_if_that_is_the_router(String host, int port) {
+        String description = DESCRIPTION.replace("</root>", "<URLBase>http://" + host + ":6000</URLBase></root>");
+        assertThat(GatewayText.controls(bytes(description), new GatewayText.Place(5000, "/"), Home.ROUTER))
+                .containsExactly(new GatewayText.Control(new GatewayText.Place(port, "/ctl"), SERVICE));
     }
 }
