@@ -204,6 +204,14 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return v4 ? (low >>> 28) >= 14 : (high >>> 56) == 0xff;
     }
 
+    /** The IPv4 address inside one of NAT64 (RFC 6052) or 6to4 (RFC 3056), otherwise this one: what to judge before sending there. */
+    public IpAddress leadsTo() {
+        if (high == 0x0064ff9b_00000000L && (low >>> 32) == 0) {
+            return ofIpv4((int) low);
+        }
+        return (high >>> 48) == 0x2002 ? ofIpv4((int) (high >>> 16)) : this;
+    }
+
     /** The /24 of an IPv4 address or the /64 of an IPv6 one, as an address with the rest zero: the unit of limits. */
     public IpAddress prefix() {
         return v4 ? new IpAddress(0, low & 0xffffff00L, true) : new IpAddress(high, 0, false);

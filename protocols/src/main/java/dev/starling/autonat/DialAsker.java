@@ -110,7 +110,9 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
         Optional<Multiaddr> address =
                 response.index() < addresses.size() ? Optional.of(addresses.get(response.index())) : Optional.empty();
         boolean tried = response.status() == DialMessage.Response.OK && address.isPresent();
-        DialVerdict.Outcome outcome = !tried || response.dialed() == DialMessage.Response.DIAL_BACK_ERROR
+        boolean known =
+                response.dialed() == DialMessage.Response.OK || response.dialed() == DialMessage.Response.DIAL_ERROR;
+        DialVerdict.Outcome outcome = !tried || !known
                 ? DialVerdict.Outcome.NOT_TRIED
                 : response.dialed() == DialMessage.Response.OK
                         ? DialVerdict.Outcome.REACHED

@@ -55,7 +55,19 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 .number(1, 0)
                 .message(2, new ProtoWriter().message(1, peer))
                 .toBytes();
-        return new FirstVersion<>(Optional.of(question), FirstVersion::verdict);
+        return new FirstVersion<>(Optional.of(question), encoded -> about(addresses, verdict(encoded)));
+    }
+
+    /** Servers also dial where they see the asker: success there says nothing of the addresses that were named. */
+    private static DialVerdict about(List<Multiaddr> named, DialVerdict verdict) {
+        boolean elsewhere = verdict.address()
+                .flatMap(Multiaddr::withoutPeerId)
+                .filter(reached ->
+                        named.stream().noneMatch(one -> one.withoutPeerId().equals(Optional.of(reached))))
+                .isPresent();
+        return elsewhere && verdict.outcome() == DialVerdict.Outcome.REACHED
+                ? new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty())
+                : verdict;
     }
 
     /** Waits to be asked by this peer; {@link #answer} is to be said from above. */

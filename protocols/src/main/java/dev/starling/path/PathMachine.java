@@ -187,7 +187,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
 
     /** A stranger's word leads to no private place and to no service of a machine. */
     private static boolean isPublic(Endpoint at) {
-        IpAddress ip = at.ip();
+        IpAddress ip = at.ip().leadsTo();
         return at.port() >= 1024 && !ip.isAny() && !ip.isLoopback() && !ip.isPrivate() && !ip.isMulticastOrReserved();
     }
 
@@ -301,6 +301,10 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
             }
             shotNs += gapNs;
             Spray.Shot shot = all.next(env.random());
+            if (!isPublic(new Endpoint(facts.seen().ip(), shot.port()))) {
+                // The range of ports is the other side's word, too.
+                continue;
+            }
             if (!sprayed) {
                 sprayed = true;
                 env.out(new DatagramOutput.Notify<>(

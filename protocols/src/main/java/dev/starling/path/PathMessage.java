@@ -108,7 +108,7 @@ sealed interface PathMessage {
             } else if (field == 14) {
                 padding = in.bytes(BYTES_MAX).length();
             } else if (field < numbers.length) {
-                numbers[field] = in.number();
+                numbers[field] = small(in.number());
             } else {
                 in.skip();
             }
@@ -125,6 +125,13 @@ sealed interface PathMessage {
             case 4 -> new Paid(padding);
             default -> throw new IllegalArgumentException("no message of a path is of kind " + numbers[1]);
         };
+    }
+
+    private static long small(long number) {
+        if (number < 0 || number > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("no number of a path is as large as " + Long.toUnsignedString(number));
+        }
+        return number;
     }
 
     private static int port(long number) {

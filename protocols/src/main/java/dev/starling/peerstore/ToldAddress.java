@@ -23,7 +23,7 @@ final class ToldAddress {
             // A name is judged when it has been resolved.
             return address.components().getFirst().protocol() != MultiaddrProtocol.P2P;
         }
-        IpAddress ip = meant(endpoint.get().ip());
+        IpAddress ip = endpoint.get().ip().leadsTo();
         int port = endpoint.get().port();
         if (ip.isAny() || ip.isMulticastOrReserved() || port == 0) {
             return false;
@@ -34,28 +34,22 @@ final class ToldAddress {
         if (port < FIRST_FREE_PORT && port != 80 && port != 443) {
             return false;
         }
-        IpAddress from = meant(teller.get());
+        IpAddress from = teller.get().leadsTo();
         if (ip.isLoopback()) {
             return from.isLoopback();
         }
         if (ip.isPrivate()) {
             return from.isPrivate() || from.isLoopback();
         }
-        return !special(ip);
+        return isOfLabs(ip) ? isOfLabs(from) : !special(ip);
     }
 
-    /** The IPv4 address inside an IPv6 one that leads there: NAT64 (RFC 6052) and 6to4 (RFC 3056). */
-    private static IpAddress meant(IpAddress ip) {
-        if (ip.v4()) {
-            return ip;
-        }
-        if (ip.high() == 0x0064ff9b_00000000L && ip.low() >>> 32 == 0) {
-            return IpAddress.ofIpv4((int) ip.low());
-        }
-        return ip.high() >>> 48 == 0x2002 ? IpAddress.ofIpv4((int) (ip.high() >>> 16)) : ip;
+    /** 198.18/15 (RFC 2544), of which labs make their internet: peers live there for those who are there themselves. */
+    private static boolean isOfLabs(IpAddress ip) {
+        return ip.v4() && ip.ipv4() >>> 17 == 0xc612 >>> 1;
     }
 
-    /** Blocks for documentation, measurements and protocols of their own (RFC 6890), where no peer lives. */
+    /** Blocks for documentation and protocols of their own (RFC 6890), where no peer lives. */
     private static boolean special(IpAddress ip) {
         if (!ip.v4()) {
             return ip.high() >>> 32 == 0x20010db8L;
@@ -64,7 +58,6 @@ final class ToldAddress {
         return bits >>> 24 == 0
                 || bits >>> 8 == 0xc00000
                 || bits >>> 8 == 0xc00002
-                || bits >>> 17 == 0xc612 >>> 1
                 || bits >>> 8 == 0xc63364
                 || bits >>> 8 == 0xcb0071;
     }

@@ -57,9 +57,9 @@ final class Reflector {
      * network, and nobody gets us to send to everybody.
      */
     boolean isNear(Endpoint named) {
-        IpAddress ip = named.ip();
+        IpAddress ip = named.ip().leadsTo();
         return isHost(named)
-                && ip.v4() == at.ip().v4()
+                && named.ip().v4() == at.ip().v4()
                 && ip.isLoopback() == at.ip().isLoopback()
                 && ip.isPrivate() == at.ip().isPrivate();
     }

@@ -183,4 +183,17 @@ final class DialTalksTest {
         new End<>(FirstVersion.asking(PEER, List.of(HOME))).talk(server);
         assertThat(server.failures).containsExactly("autonat1-malformed");
     }
+
+    @Test
+    void success_at_another_address_and_an_unknown_status_prove_nothing() {
+        End<DialVerdict> first = new End<>(FirstVersion.asking(PEER, List.of(ELSEWHERE)));
+        DialVerdict atHome = new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME));
+        first.machine.handle(new LayerInput.FromBelow(FirstVersion.answer(atHome)), first);
+        End<DialVerdict> second = new End<>(new DialAsker(List.of(HOME), 7));
+        Bytes unknown = new DialMessage.Response(DialMessage.Response.OK, 0, 77).encoded();
+        second.machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(unknown)), second);
+        DialVerdict nothing = new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty());
+        assertThat(first.ready).containsExactly(nothing);
+        assertThat(second.ready).containsExactly(nothing);
+    }
 }

@@ -51,6 +51,7 @@ class LyingPeerTest {
         told.addAll(bench.told());
         for (DatagramOutput.Send<PathEvent> send : bench.sent()) {
             if (send.to().ip().equals(VICTIM.ip())) {
+                assertThat(send.to().port()).isGreaterThanOrEqualTo(1024);
                 arrived += send.data().length + HEADERS_BYTES;
             } else if (send.to().equals(LIAR)) {
                 toLiar.add(PathCheck.of(send.data()));
@@ -93,6 +94,10 @@ class LyingPeerTest {
 
     /** Both lie, and pretend to have a NAT that takes as many datagrams as there can be. */
     private long lie() {
+        return lie(new Allocation.Random());
+    }
+
+    private long lie(Allocation ports) {
         for (int at = 0; at < REFLECTORS.size(); at++) {
             reflector.handle(new DatagramInput.SocketOpened<>(at, REFLECTORS.get(at)), reflecting);
         }
@@ -100,7 +105,7 @@ class LyingPeerTest {
         pass(100);
         PathMessage.Facts own = (PathMessage.Facts) PathMessage.of(((PathEvent.Say) told.getFirst()).message());
         NatBehavior hard = new NatBehavior(Mapping.ADDRESS_AND_PORT_DEPENDENT, Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        Facing facing = new Facing(hard, Optional.of(new Allocation.Random()), 0);
+        Facing facing = new Facing(hard, Optional.of(ports), 0);
         handle(new DatagramInput.Command<>(new PathCommand.Vouched(VICTIM.ip())));
         say(new PathMessage.Facts(66, VICTIM, facing, /* doubtful= */ false));
         return own.tag();
@@ -149,5 +154,12 @@ class LyingPeerTest {
         // Where he is, he may.
         send(LIAR, new PathCheck(false, toLiar.getFirst().answerTag(), 0, 1, 0));
         assertThat(told).anyMatch(PathEvent.Found.class::isInstance);
+    }
+
+    @Test
+    void a_block_of_ports_leads_to_no_service_of_a_machine() {
+        lie(new Allocation.Block(1, 2048));
+        pass(500);
+        assertThat(arrived).isPositive();
     }
 }

@@ -11,6 +11,7 @@ import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
 import dev.starling.nat.traversal.Facing;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -71,5 +72,11 @@ class PathMessageTest {
             PathCheck check = PathCheck.of(noise);
             assertThat(check == null || noise.length == 22).isTrue();
         }
+    }
+
+    @Test
+    void a_number_with_its_highest_bit_set_is_refused() {
+        Bytes facts = Bytes.wrap(HexFormat.of().parseHex("08011a04c633640720882728ffffffffffffffffff01"));
+        assertThatThrownBy(() -> PathMessage.of(facts)).isInstanceOf(IllegalArgumentException.class);
     }
 }

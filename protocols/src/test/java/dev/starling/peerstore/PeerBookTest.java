@@ -353,4 +353,12 @@ final class PeerBookTest {
         }
         assertThat(small.size()).isPositive();
     }
+
+    @Test
+    void addresses_of_labs_are_taken_from_those_who_are_in_one() {
+        Multiaddr home = Multiaddr.parse("/ip4/198.19.0.7/tcp/4001");
+        assertThat(PeerBook.acceptable(home, Optional.of(IpAddress.parse("198.18.0.1"))))
+                .isTrue();
+        assertThat(PeerBook.acceptable(home, PeerBook.ANYBODY)).isFalse();
+    }
 }

@@ -38,6 +38,7 @@ final class WireTargets {
             new FuzzTarget("envelope", WireTargets::envelope),
             new FuzzTarget("peer-record", WireTargets::peerRecord),
             new FuzzTarget("relay-message", WireTargets::relayMessage),
+            new FuzzTarget("reach-message", ReachScript::run),
             new FuzzTarget("kademlia-message", WireTargets::kademliaMessage),
             new FuzzTarget("ipns-record", WireTargets::ipnsRecord),
             new FuzzTarget("stun-message", WireTargets::stunMessage),

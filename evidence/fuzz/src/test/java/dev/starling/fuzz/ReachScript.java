@@ -1,0 +1,56 @@
+package dev.starling.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.autonat.DialAsker;
+import dev.starling.autonat.DialBack;
+import dev.starling.autonat.DialServer;
+import dev.starling.autonat.FirstVersion;
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.Env;
+import dev.starling.core.LayerInput;
+import dev.starling.core.LayerOutput;
+import dev.starling.core.Machine;
+import dev.starling.dcutr.PunchTalk;
+import dev.starling.encoding.LengthPrefixed;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.path.PathCommand;
+import dev.starling.path.PathConfig;
+import dev.starling.path.PathEvent;
+import dev.starling.path.PathMachine;
+import dev.starling.path.Testimony;
+import dev.starling.stun.Bench;
+import java.util.List;
+import java.util.Random;
+
+/** One message, said to every machine of hole punching, AutoNAT and the search for a way: each takes it or refuses it, and none throws. */
+final class ReachScript {
+    private static final List<Multiaddr> OWN = List.of(Multiaddr.parse("/ip4/198.51.100.7/tcp/4001"));
+    private static final PeerId PEER = Identity.generate(new Random(1)).peerId();
+
+    private ReachScript() {}
+
+    static void run(byte[] input) {
+        Bytes message = Bytes.of(input);
+        say(PunchTalk.starting(OWN), message);
+        say(PunchTalk.answering(OWN), message);
+        say(new DialAsker(OWN, 7), message);
+        say(new DialServer(/* refuses= */ false, address -> DialServer.Opinion.DIAL_FOR_DATA), message);
+        say(DialBack.hearing(), message);
+        say(FirstVersion.asking(PEER, OWN), message);
+        say(FirstVersion.answering(PEER), message);
+        new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
+                .handle(new DatagramInput.Command<>(new PathCommand.Heard(message)), new Bench<PathEvent>());
+        EncodingTargets.read(() -> Testimony.of(message))
+                .ifPresent(said -> assertThat(Testimony.of(said.encoded())).isEqualTo(said));
+    }
+
+    private static <R> void say(Machine<LayerInput, LayerOutput<R>> machine, Bytes message) {
+        Env<LayerOutput<R>> env = new Bench<Void>().as(output -> {});
+        machine.handle(new LayerInput.Begin(), env);
+        machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(message)), env);
+    }
+}
