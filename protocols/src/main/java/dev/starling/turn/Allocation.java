@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.tables.ExpiringMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An address that is lent to a client, and whom it talks to from there (RFC 8656 §5). */
@@ -20,6 +21,10 @@ final class Allocation {
     final int socket;
     /** What others see. */
     final Endpoint relayed;
+    /** When it was lent, in milliseconds since 1970. */
+    long sinceMs;
+    /** For the next port, where that was asked for. */
+    Optional<Bytes> token = Optional.empty();
 
     private final int peersMax;
     private final ExpiringMap<IpAddress, Boolean> permitted;

@@ -106,7 +106,7 @@ final class Desk {
         StunMessage request = reply.request();
         if (present != null) {
             return present.transaction.equals(request.transaction())
-                    ? done(reply, env, lent(present, reply, seconds(reply), Optional.empty()))
+                    ? done(reply, env, lent(present, reply, seconds(reply)))
                     : refused(reply, env, 437, "Allocation Mismatch");
         }
         Bytes before = opening.get(reply.client());
@@ -201,15 +201,17 @@ final class Desk {
                     new RelaySockets.Lot(lot.next(), new Endpoint(lot.at().ip(), relayed.port() + 1), -1),
                     env.nowNs() + RESERVED_NS);
         }
-        return done(reply, env, lent(made, reply, seconds, token));
+        made.token = token;
+        made.sinceMs = env.epochMs();
+        return done(reply, env, lent(made, reply, seconds));
     }
 
-    private static List<StunAttribute> lent(Allocation made, Reply reply, int seconds, Optional<Bytes> token) {
+    private static List<StunAttribute> lent(Allocation made, Reply reply, int seconds) {
         Bytes transaction = reply.request().transaction();
         List<StunAttribute> all = new ArrayList<>();
         all.add(StunAttribute.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS, made.relayed, transaction));
         all.add(StunAttribute.number(StunAttribute.LIFETIME, seconds));
-        token.ifPresent(value -> all.add(new StunAttribute(StunAttribute.RESERVATION_TOKEN, value)));
+        made.token.ifPresent(value -> all.add(new StunAttribute(StunAttribute.RESERVATION_TOKEN, value)));
         all.add(StunAttribute.xorAddress(
                 StunAttribute.XOR_MAPPED_ADDRESS, reply.client().at(), transaction));
         return all;

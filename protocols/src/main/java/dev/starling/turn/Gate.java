@@ -8,6 +8,7 @@ import dev.starling.stun.StunAttribute;
 import dev.starling.stun.StunMessage;
 import dev.starling.stun.StunSeal;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out who asks (RFC 8489 §9.2.4). */
 final class Gate {
@@ -40,7 +41,8 @@ final class Gate {
         this.users = users;
     }
 
-    Verdict check(StunMessage request, byte[] data, Endpoint from, Env<?> env) {
+    /** @param lent what the asker has already: credentials that were good when it was lent stay good for it */
+    Verdict check(StunMessage request, byte[] data, Endpoint from, @Nullable Allocation lent, Env<?> env) {
         if (!StunSeal.SHA1.isOn(data)) {
             return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
         }
@@ -51,7 +53,7 @@ final class Gate {
                 || request.text(StunAttribute.REALM).isEmpty()) {
             return new Refused(BAD_REQUEST, "Bad Request", false);
         }
-        Optional<Bytes> key = users.key(name.get(), env.epochMs());
+        Optional<Bytes> key = users.key(name.get(), lent == null ? env.epochMs() : lent.sinceMs);
         if (key.isEmpty() || !StunSeal.SHA1.isValid(data, key.get())) {
             return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
         }

@@ -36,8 +36,9 @@ final class Peers {
     }
 
     /** A server in a private network serves that one too, and one on loopback its machine. */
-    boolean mayBe(IpAddress peer) {
-        return peer.v4() == own.v4()
+    boolean mayBe(IpAddress named) {
+        IpAddress peer = named.leadsTo();
+        return named.v4() == own.v4()
                 && !peer.isAny()
                 && !peer.isMulticastOrReserved()
                 && (!peer.isLoopback() || own.isLoopback())

@@ -227,7 +227,7 @@ public final class TurnClientMachine
     private void again(StunMessage answer, Env<?> env) {
         long seconds =
                 Integer.toUnsignedLong(answer.number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
-        refreshNs = env.nowNs() + Math.max(seconds / 2, seconds - EARLIER_SECONDS) * SECOND;
+        refreshNs = env.nowNs() + Math.max(1, Math.max(seconds / 2, seconds - EARLIER_SECONDS)) * SECOND;
     }
 
     private void failed(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {

@@ -139,7 +139,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     }
 
     private void request(Client client, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
-        switch (gate.check(request, data, client.at(), env)) {
+        switch (gate.check(request, data, client.at(), desk.of(client, env.nowNs()), env)) {
             case Gate.Known(Gate.User user, Bytes key) -> {
                 if (desk.answer(new Reply(client, request, data, key), user, env)) {
                     answered++;

@@ -152,6 +152,9 @@ class TurnServerMachineTest {
                 .port();
         assertThat(port).isEven();
         Bytes token = answer.value(StunAttribute.RESERVATION_TOKEN).orElseThrow();
+        assertThat(ask(ANN, Turn.ALLOCATE, UDP, pair).value(StunAttribute.RESERVATION_TOKEN))
+                .as("the first answer was lost")
+                .contains(token);
         Endpoint second = new Endpoint(ANN.ip(), 40_001);
         StunAttribute with = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
         assertThat(ask(second, Turn.ALLOCATE, UDP, with).xorAddress(StunAttribute.XOR_RELAYED_ADDRESS))
@@ -226,5 +229,13 @@ class TurnServerMachineTest {
         }
         assertThat(carried).as("64 KiB at once").isEqualTo(65);
         assertThat(give(ben, Turn.channelData(0x4001, new byte[1000]))).hasSize(1);
+    }
+
+    @Test
+    void no_private_network_is_reached_by_its_address_in_ipv6() {
+        Peers peers = new Peers(IpAddress.parse("2001:db8::1"));
+        assertThat(peers.mayBe(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
+        assertThat(peers.mayBe(IpAddress.parse("2002:7f00:1::1"))).isFalse();
+        assertThat(peers.mayBe(IpAddress.parse("2001:db8::2"))).isTrue();
     }
 }

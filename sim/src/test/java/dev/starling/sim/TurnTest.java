@@ -122,4 +122,14 @@ class TurnTest {
         simulator.run(Duration.ofSeconds(1));
         assertThat(machine.counters()).containsEntry("turn.dropped.no-permission", 1L);
     }
+
+    @Test
+    void a_call_outlasts_the_credentials_with_which_it_began() {
+        String name = (simulator.epochMs() / 1000 + 60) + ":browser";
+        User user = new User(name, TurnUsers.password(name, "shared"));
+        user.await(Event.Borrowed.class);
+        simulator.run(Duration.ofMinutes(30));
+        assertThat(user.events).isEmpty();
+        assertThat(machine.counters()).containsEntry("turn.allocations", 1L);
+    }
 }
