@@ -226,10 +226,14 @@ final class Doubt {
             return;
         }
         asksBeside++;
-        other.loop().execute(() -> ask(other, new Question(Word.AWAKE, () -> answeredOn(other), () -> asksBeside--)));
+        long sinceNs = home.nowNs();
+        other.loop()
+                .execute(() ->
+                        ask(other, new Question(Word.AWAKE, () -> answeredOn(other, sinceNs), () -> asksBeside--)));
     }
 
-    private void answeredOn(HostConnection other) {
+    /** @param sinceNs when it was asked there: a late answer to an early question proves nothing */
+    private void answeredOn(HostConnection other, long sinceNs) {
         if (over || !silent) {
             return;
         }
@@ -238,9 +242,12 @@ final class Doubt {
             found = true;
             connection.close();
             ways.found(other);
+            if (!connection.relayed()) {
+                ways.lostDirect(remote());
+            }
         }
-        if (proofNs > home.nowNs()) {
-            home.timer(() -> beside(other)).at(Math.min(proofNs, home.nowNs() + PROOF_NS));
+        if (proofNs > sinceNs) {
+            home.timer(() -> beside(other)).at(Math.clamp(proofNs, home.nowNs(), home.nowNs() + PROOF_NS));
         } else if (connection.relayed()) {
             // The relay may be the one who is busy. Where it is silent as well, it is in doubt itself.
             ways.relayOf(connection)

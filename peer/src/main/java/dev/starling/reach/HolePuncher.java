@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dcutr.PunchPlan;
 import dev.starling.dcutr.PunchTalk;
@@ -18,9 +19,9 @@ import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,8 +47,8 @@ final class HolePuncher implements HostProtocol {
     private final SeenAddresses seen;
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
-    /** Peers with whom it is being tried. */
-    private final Set<PeerId> trying = new HashSet<>();
+    /** Peers with whom it is being tried, each with the latest connection over a relay: an earlier one may have lost its way. */
+    private final Map<PeerId, Long> trying = new HashMap<>();
 
     private final Again again = new Again(/* soon= */ false);
     /** Those that we are dialing because they have asked us to: each once at a time. From any thread. */
@@ -97,7 +98,7 @@ final class HolePuncher implements HostProtocol {
         return new StreamUse<>(PunchTalk.answering(welcome ? offered : List.of()), new StreamUse.Result<PunchPlan>() {
             @Override
             public void ready(PunchPlan plan) {
-                List<Multiaddr> to = worthDialing(plan.addresses());
+                List<Multiaddr> to = worthDialing(plan.addresses(), connection);
                 if (welcome && !to.isEmpty() && answering.add(peer)) {
                     host().home().execute(() -> paths.meets(peer, /* sprayed= */ false));
                     host().connectDirectly(peer, to, true, PUNCHED_WITHIN, new Told(peer));
@@ -111,12 +112,18 @@ final class HolePuncher implements HostProtocol {
         });
     }
 
-    /** A stranger's word leads to public addresses only, to no services of machines, and to one place of each family. */
-    static List<Multiaddr> worthDialing(List<Multiaddr> told) {
+    /**
+     * A stranger's word leads to public addresses only, to no services of machines, and to one place of each family.
+     *
+     * @param by on which it was said
+     */
+    static List<Multiaddr> worthDialing(List<Multiaddr> told, HostConnection by) {
+        Optional<IpAddress> teller =
+                by.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
         Map<Boolean, IpAddress> places = new HashMap<>();
         return told.stream()
                 .filter(SeenAddresses::isPublic)
-                .filter(address -> PeerBook.acceptable(address, PeerBook.ANYBODY))
+                .filter(address -> PeerBook.acceptable(address, teller))
                 .filter(address -> address.endpoint()
                         .filter(at -> at.port() >= PORT_MIN)
                         .filter(at ->
@@ -154,10 +161,13 @@ final class HolePuncher implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified said) {
         offered = own();
-        if (!connection.relayed() || connection.outbound() || !trying.add(connection.remote())) {
+        if (!connection.relayed()
+                || connection.outbound()
+                || trying.getOrDefault(connection.remote(), -1L) >= connection.number()) {
             return;
         }
-        List<Multiaddr> open = worthDialing(said.message().listenAddresses());
+        trying.put(connection.remote(), connection.number());
+        List<Multiaddr> open = worthDialing(said.message().listenAddresses(), connection);
         if (open.isEmpty() || done(connection)) {
             punch(connection, 1);
             return;
@@ -185,11 +195,19 @@ final class HolePuncher implements HostProtocol {
         });
     }
 
+    /** The direct connection beside this one has gone. */
+    void anew(HostConnection relayed) {
+        punch(relayed, 1);
+    }
+
     private boolean done(HostConnection connection) {
         return !connection.isOpen() || LostWays.isDirect(host(), connection.remote());
     }
 
     private void punch(HostConnection connection, int attempt) {
+        if (trying.getOrDefault(connection.remote(), -1L) > connection.number()) {
+            return;
+        }
         if (attempt > ATTEMPTS || done(connection) || !connection.speaks(PunchTalk.PROTOCOL)) {
             // Each push of its identify would begin anew, so it counts as being tried until the peer has gone.
             paths.meetsNot(connection.remote());
@@ -223,7 +241,8 @@ final class HolePuncher implements HostProtocol {
             agreed = true;
             host().home().execute(() -> {
                 LinkLoop home = host().home();
-                home.timer(() -> meet(worthDialing(plan.addresses()))).at(home.nowNs() + plan.waitNs());
+                home.timer(() -> meet(worthDialing(plan.addresses(), connection)))
+                        .at(home.nowNs() + plan.waitNs());
             });
         }
 
@@ -246,7 +265,7 @@ final class HolePuncher implements HostProtocol {
             if (!agreed) {
                 host().home().execute(() -> {
                     host().count(code);
-                    trying.remove(connection.remote());
+                    trying.remove(connection.remote(), connection.number());
                 });
             }
         }

@@ -54,7 +54,7 @@ final class Introductions implements HostProtocol {
         long askedNs = relay.loop().nowNs();
         Question.ask(relay, Optional.of(wanted), testimony -> {
             Duration within = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + MARGIN_NS);
-            List<Multiaddr> to = HolePuncher.worthDialing(testimony.ways());
+            List<Multiaddr> to = HolePuncher.worthDialing(testimony.ways(), relay);
             if (!to.isEmpty()) {
                 present.home().execute(() -> dial(present, wanted, to, within));
             }
@@ -85,9 +85,9 @@ final class Introductions implements HostProtocol {
     }
 
     /** A relay with which we have a place brings somebody; on its loop. */
-    void called(RelayMessage by) {
+    void called(HostConnection relay, RelayMessage by) {
         ProtocolHost present = host;
-        List<Multiaddr> from = HolePuncher.worthDialing(by.addresses());
+        List<Multiaddr> from = HolePuncher.worthDialing(by.addresses(), relay);
         if (present != null && !from.isEmpty() && by.peer().isPresent()) {
             present.home().execute(() -> open(present, by.peer().get(), from));
         }

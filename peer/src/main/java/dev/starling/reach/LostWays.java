@@ -18,6 +18,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.relay.RelayCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,7 +134,7 @@ final class LostWays implements HostProtocol {
                         && SeenAddresses.isPublic(connection.remoteAddress()));
     }
 
-    /** Whoever comes again, and from elsewhere, may have lost the way by which he came before. */
+    /** Whoever comes again, from elsewhere or over a relay, may have lost the way by which he came before. */
     private void cameAgain(ProtocolHost present, HostConnection connection) {
         for (HostConnection older : present.connections()) {
             if (older.number() == connection.number() || !older.remote().equals(connection.remote())) {
@@ -142,7 +143,8 @@ final class LostWays implements HostProtocol {
             Doubt doubt = doubts.get(older.number());
             if (doubt != null) {
                 doubt.beside(connection);
-            } else if (!older.relayed() && !connection.relayed() && !isSameHost(older, connection)) {
+            } else if (!older.relayed()
+                    && (connection.relayed() ? !connection.outbound() : !isSameHost(older, connection))) {
                 doubt(older);
             }
         }
@@ -192,6 +194,20 @@ final class LostWays implements HostProtocol {
     void found(HostConnection connection) {
         if (relays(connection)) {
             List.copyOf(doubts.values()).forEach(Doubt::lookSoon);
+        }
+    }
+
+    /** A direct way was given up, for whose sake no other was looked for when the peer called over a relay. */
+    void lostDirect(PeerId peer) {
+        ProtocolHost present = host;
+        if (present != null) {
+            present.connections().stream()
+                    .filter(one -> one.remote().equals(peer) && one.relayed() && !one.outbound() && one.isOpen())
+                    .max(Comparator.comparingLong(HostConnection::number))
+                    .ifPresent(relayed -> {
+                        present.joined(HolePuncher.class).ifPresent(puncher -> puncher.anew(relayed));
+                        present.joined(Ways.class).ifPresent(ways -> ways.begin(relayed));
+                    });
         }
     }
 

@@ -56,6 +56,8 @@ final class OpenAddresses implements HostProtocol {
         final Set<IpAddress> notTriedFrom = new HashSet<>();
         boolean open;
         boolean shut;
+        /** Neither an interface has it, nor has a router or the user named it. */
+        boolean onlySeen;
         /** Of the present round. */
         boolean decided;
 
@@ -197,6 +199,15 @@ final class OpenAddresses implements HostProtocol {
         return known != null && known.open;
     }
 
+    /**
+     * Whether an address is a router's that has promised nothing. Whoever dials back is somebody to whom we have talked, and some routers let in
+     * just those.
+     */
+    boolean isOnlySeen(Multiaddr address) {
+        Tried known = tried.get(address);
+        return known != null && known.onlySeen && !mapped.get().contains(address);
+    }
+
     /** Whether a stranger has reached any. */
     boolean anyOpen() {
         return tried.values().stream().anyMatch(known -> known.open);
@@ -215,7 +226,7 @@ final class OpenAddresses implements HostProtocol {
 
     private List<Multiaddr> candidates() {
         List<Multiaddr> all = new ArrayList<>(mapped.get());
-        seen.by(1).stream().filter(address -> !all.contains(address)).forEach(all::add);
+        seen.believed().stream().filter(address -> !all.contains(address)).forEach(all::add);
         host().addressesFor(RelayClient.ANYWHERE).stream()
                 .filter(SeenAddresses::isPublic)
                 // Where we were seen once is no address of our own.
@@ -235,6 +246,9 @@ final class OpenAddresses implements HostProtocol {
         long soonestNs = Env.NEVER;
         for (Multiaddr address : candidates) {
             Tried known = tried.computeIfAbsent(address, none -> new Tried());
+            if (!told.contains(address)) {
+                known.onlySeen = !host().addressesFor(RelayClient.ANYWHERE).contains(address);
+            }
             if (known.nextNs <= nowNs) {
                 known.begin();
             }

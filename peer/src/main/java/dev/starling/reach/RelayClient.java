@@ -10,6 +10,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.protocol.HostConnection;
@@ -41,6 +42,9 @@ public final class RelayClient implements HostProtocol, Transport {
     private static final int RELAYS = 2;
 
     private static final int CANDIDATES_MAX = 64;
+    /** A relay that was full may have room by then. */
+    private static final long REFUSED_NS = 300_000_000_000L;
+
     private static final Duration RELAY_WITHIN = Duration.ofSeconds(15);
     /** Somebody who may be anywhere: what is told to him is of use to all. */
     static final Multiaddr ANYWHERE = Multiaddr.parse("/p2p-circuit");
@@ -98,7 +102,7 @@ public final class RelayClient implements HostProtocol, Transport {
         Multiaddr by = circuit(over);
         Machine<LayerInput, LayerOutput<RelayMessage>> talk = RelayTalk.answering(RelayCodec.STOP, answer);
         return new StreamUse<>(
-                new Overheard<>(talk, introductions::called),
+                new Overheard<>(talk, call -> introductions.called(over, call)),
                 new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {}));
     }
 
@@ -108,11 +112,20 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     @Override
+    public void opened(HostConnection connection) {
+        RelayPlace place = places.get(connection.remote());
+        if (place != null && connection.outbound() && !connection.relayed()) {
+            host().home().execute(() -> place.cameAgain(connection));
+        }
+    }
+
+    @Override
     public void identified(HostConnection connection, Identified said) {
-        if (connection.speaks(RelayCodec.HOP.protocol())
-                && !connection.relayed()
-                && candidates.size() < CANDIDATES_MAX
-                && candidates.add(connection.remote())) {
+        consider(connection);
+    }
+
+    private void consider(HostConnection connection) {
+        if (LostWays.relays(connection) && candidates.size() < CANDIDATES_MAX && candidates.add(connection.remote())) {
             seek();
         }
     }
@@ -145,6 +158,7 @@ public final class RelayClient implements HostProtocol, Transport {
         }
         List<Multiaddr> all = host().addressesFor(ANYWHERE).stream()
                 .filter(RelayClient::direct)
+                .filter(address -> !judge.isOnlySeen(address))
                 .toList();
         boolean proven = all.stream().anyMatch(judge::isOpen);
         boolean shut = !proven && (all.isEmpty() || all.stream().anyMatch(judge::isShut));
@@ -167,6 +181,11 @@ public final class RelayClient implements HostProtocol, Transport {
         RelayPlace place = new RelayPlace(host(), relay, known, named, () -> {
             places.remove(relay);
             candidates.remove(relay);
+            LinkLoop home = host().home();
+            home.timer(() -> host().connections().stream()
+                            .filter(one -> one.remote().equals(relay))
+                            .forEach(this::consider))
+                    .at(home.nowNs() + REFUSED_NS);
             seek();
         });
         places.put(relay, place);

@@ -17,6 +17,7 @@ import dev.starling.relay.Reservation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A reservation with one relay, renewed for as long as it is wanted and made again when the relay comes back. On the home loop,
@@ -47,6 +48,9 @@ final class RelayPlace {
     private final Runnable givenUp;
     private final LinkLoop.Timer next;
     private volatile List<Multiaddr> addresses = List.of();
+    /** On which the place was given. */
+    private @Nullable HostConnection grantedOn;
+
     private int failures;
     private long grantedNs;
     private boolean asking;
@@ -88,6 +92,19 @@ final class RelayPlace {
                 RelayPlace.this.failed();
             }
         });
+    }
+
+    /** A new connection takes over from one whose way was lost: the relay may have seen us go, though we never saw it go. */
+    void cameAgain(HostConnection connection) {
+        HostConnection before = grantedOn;
+        if (!ended
+                && !asking
+                && !addresses.isEmpty()
+                && before != null
+                && (!before.isOpen() || before.traffic().isSilent())) {
+            asking = true;
+            ask(connection);
+        }
     }
 
     private void ask(HostConnection connection) {
@@ -138,6 +155,7 @@ final class RelayPlace {
             return;
         }
         failures = 0;
+        grantedOn = connection;
         grantedNs = host.home().nowNs();
         host.protect(relay, TAG, true);
         List<Multiaddr> ways = reservation.addresses().stream()

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,11 @@ final class SeenAddresses implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified said) {
+        ProtocolHost present = host;
+        if (connection.relayed() && present != null && !LostWays.isDirect(present, connection.remote())) {
+            // What it has seen was on a way that is gone.
+            disconnected(connection.remote());
+        }
         Optional<Endpoint> by = connection.remoteAddress().endpoint();
         Optional<Multiaddr> at = said.message().observedAddress();
         if (connection.relayed() || by.isEmpty() || at.isEmpty() || !fromListeningPort(connection)) {
@@ -56,8 +62,14 @@ final class SeenAddresses implements HostProtocol {
         seen.values().removeIf(Map::isEmpty);
     }
 
-    private void saw(Multiaddr address, PeerId peer, IpAddress network) {
-        disconnected(peer);
+    /** What an observer says replaces what it said of the same transport, or of another place in the same family. */
+    void saw(Multiaddr address, PeerId peer, IpAddress network) {
+        seen.forEach((known, by) -> {
+            if (spoken(known).equals(spoken(address)) || (isSameFamily(known, address) && !isSameIp(known, address))) {
+                by.remove(peer);
+            }
+        });
+        seen.values().removeIf(Map::isEmpty);
         Map<PeerId, IpAddress> before = seen.remove(address);
         Map<PeerId, IpAddress> observers = before == null ? new HashMap<>() : before;
         if (observers.size() < OBSERVERS_MAX) {
@@ -99,8 +111,34 @@ final class SeenAddresses implements HostProtocol {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT)
                 && address.endpoint()
                         .map(Endpoint::ip)
+                        .map(IpAddress::leadsTo)
                         .filter(ip -> !ip.isLoopback() && !ip.isPrivate() && !ip.isAny() && !ip.isMulticastOrReserved())
                         .isPresent();
+    }
+
+    /** Those whose IP address a second network confirms, where a second one sees us at all; most seen first. */
+    List<Multiaddr> believed() {
+        return by(1).stream()
+                .filter(address -> seeing(other -> isSameIp(other, address))
+                        >= Math.min(2, seeing(other -> isSameFamily(other, address))))
+                .toList();
+    }
+
+    private long seeing(Predicate<Multiaddr> which) {
+        return seen.entrySet().stream()
+                .filter(one -> which.test(one.getKey()))
+                .flatMap(one -> one.getValue().values().stream())
+                .distinct()
+                .count();
+    }
+
+    private static boolean isSameIp(Multiaddr one, Multiaddr other) {
+        return one.components().getFirst().equals(other.components().getFirst());
+    }
+
+    private static boolean isSameFamily(Multiaddr one, Multiaddr other) {
+        return one.components().getFirst().protocol()
+                == other.components().getFirst().protocol();
     }
 
     /** Those that so many networks have seen at least, most seen first. */

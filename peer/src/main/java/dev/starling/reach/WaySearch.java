@@ -248,6 +248,17 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
     }
 
+    /** Ends it so that the other side does not wait for us. */
+    void refuse() {
+        connection.loop().execute(() -> {
+            OpenedStream open = stream;
+            if (open != null) {
+                open.reset();
+            }
+        });
+        end("way-unwanted");
+    }
+
     /** From any thread; the first one counts. */
     void end(String code) {
         if (over.compareAndSet(false, true)) {

@@ -1,6 +1,7 @@
 package dev.starling.reach;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -10,10 +11,13 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class Ways implements HostProtocol {
     private static final int REFLECTORS_MAX = 8;
     private static final int SEARCHES_MAX = 4;
+    /** From one invitation to the next: whoever follows it has come by then. */
+    private static final long INVITATION_NS = 250_000_000L;
 
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
@@ -37,6 +43,14 @@ final class Ways implements HostProtocol {
     /** Only loops of connections that are asked for a way read it beside the home loop. */
     private final Map<PeerId, WaySearch> searches = new ConcurrentHashMap<>();
 
+    /** Whose search could not begin yet; who has waited longest comes first. */
+    private final Map<PeerId, HostConnection> waiting = new LinkedHashMap<>();
+
+    /** Whose search we had no room for: they are invited to begin again. */
+    private final Map<PeerId, HostConnection> turnedAway = new LinkedHashMap<>();
+
+    private boolean inviting;
+    private final Map<PeerId, LinkLoop.Timer> retries = new HashMap<>();
     private final Again again = new Again(/* soon= */ true);
     private final Bursts bursts = new Bursts();
 
@@ -108,6 +122,7 @@ final class Ways implements HostProtocol {
                         .toList();
                 if (!told.isEmpty()) {
                     reflectors.put(relay.remote(), told);
+                    host().home().execute(this::beginWaiting);
                 }
             });
         }
@@ -162,6 +177,9 @@ final class Ways implements HostProtocol {
     public void disconnected(PeerId peer) {
         reflectors.remove(peer);
         again.forget(peer);
+        waiting.remove(peer);
+        turnedAway.remove(peer);
+        cancelRetry(peer);
         end(peer, "way-alone");
     }
 
@@ -186,21 +204,73 @@ final class Ways implements HostProtocol {
         return search;
     }
 
-    private void begin(HostConnection connection) {
+    /** On a connection by which we were called: now, or when it is its turn. */
+    void begin(HostConnection connection) {
+        if (!connection.speaks(PathTalk.PROTOCOL)) {
+            return;
+        }
         WaySearch prepared = searches.get(connection.remote());
-        WaySearch search = prepared != null && prepared.takesStream(connection)
-                ? prepared
-                : isWorthIt(connection) ? search(connection) : null;
-        if (search != null) {
+        WaySearch search = isWorthIt(connection) ? search(connection) : prepared;
+        if (search != null && search.takesStream(connection)) {
             connection
                     .loop()
                     .execute(
                             () -> connection.open(List.of(PathTalk.PROTOCOL), new StreamUse<>(new PathTalk(), search)));
+        } else if (connection.isOpen()
+                && !isDirect(connection.remote())
+                && (search == null || search.connection().number() != connection.number())) {
+            waiting.put(connection.remote(), connection);
         }
+    }
+
+    private void beginWaiting() {
+        List<HostConnection> all = List.copyOf(waiting.values());
+        waiting.clear();
+        all.forEach(this::begin);
+        invite();
+    }
+
+    /** Only who was called begins a search; a stream without a message tells him that there is room now. */
+    private void invite() {
+        turnedAway.values().removeIf(one -> !one.isOpen() || isDirect(one.remote()));
+        Optional<HostConnection> next =
+                turnedAway.values().stream().filter(this::isWorthIt).findFirst();
+        if (inviting || next.isEmpty()) {
+            return;
+        }
+        inviting = true;
+        HostConnection connection = next.get();
+        turnedAway.remove(connection.remote());
+        connection.loop().execute(() -> connection.open(List.of(PathTalk.PROTOCOL), invitation()));
+        LinkLoop home = host().home();
+        home.timer(() -> {
+                    inviting = false;
+                    invite();
+                })
+                .at(home.nowNs() + INVITATION_NS);
+    }
+
+    private static StreamUse<Boolean> invitation() {
+        return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
+            @Override
+            public void opened(OpenedStream open) {
+                open.finish();
+            }
+
+            @Override
+            public void ended(String code, String reason) {}
+        });
     }
 
     /** On the connection's loop. */
     private StreamUse<?> asked(HostConnection connection) {
+        if (connection.relayed() && !connection.outbound()) {
+            host().home().execute(() -> {
+                again.forget(connection.remote());
+                begin(connection);
+            });
+            return invitation();
+        }
         WaySearch prepared = searches.get(connection.remote());
         if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {
             return new StreamUse<>(new PathTalk(), prepared);
@@ -210,7 +280,10 @@ final class Ways implements HostProtocol {
             if (connection.relayed() && connection.outbound() && isWorthIt(connection)) {
                 searches.put(connection.remote(), search);
             } else {
-                search.end("way-unwanted");
+                search.refuse();
+                if (connection.relayed() && connection.isOpen()) {
+                    turnedAway.put(connection.remote(), connection);
+                }
             }
         });
         return new StreamUse<>(new PathTalk(), search);
@@ -220,13 +293,28 @@ final class Ways implements HostProtocol {
     void over(WaySearch search) {
         HostConnection connection = search.connection();
         PeerId peer = connection.remote();
-        if (!searches.remove(peer, search)
+        boolean ran = searches.remove(peer, search);
+        if (ran) {
+            beginWaiting();
+        }
+        if (!ran
+                || !connection.isOpen()
                 || isDirect(peer)
                 || !search.chooses()
                 || !connection.speaks(PathTalk.PROTOCOL)) {
             return;
         }
         LinkLoop home = host().home();
-        home.timer(() -> begin(connection)).at(home.nowNs() + again.failed(peer));
+        cancelRetry(peer);
+        LinkLoop.Timer retry = home.timer(() -> begin(connection));
+        retries.put(peer, retry);
+        retry.at(home.nowNs() + again.failed(peer));
+    }
+
+    private void cancelRetry(PeerId peer) {
+        LinkLoop.Timer planned = retries.remove(peer);
+        if (planned != null) {
+            planned.at(Env.NEVER);
+        }
     }
 }

@@ -129,4 +129,12 @@ final class OpenAddressesTest {
                 .as("OK")
                 .isZero();
     }
+
+    @Test
+    void behind_a_router_that_lets_in_only_those_it_knows_a_stranger_still_gets_through() {
+        Peer peer = behind(NatKind.ARC, List.of(open()));
+        world.run(SOON);
+        assertThat(open().connect(peer.addresses(), Duration.ofSeconds(5)).remote())
+                .isEqualTo(peer.peerId());
+    }
 }

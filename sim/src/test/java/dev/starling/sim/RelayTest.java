@@ -166,4 +166,15 @@ final class RelayTest {
                 .isInstanceOf(PeerException.class)
                 .hasMessageContaining("no-reservation");
     }
+
+    @Test
+    void a_relay_that_was_full_is_asked_again() {
+        Peer relay = relay(new RelayLimits(3600, 1, 1, 1, 1, CircuitLimit.NONE, 0));
+        Peer first = atHome(relay);
+        untilReachable(first);
+        Peer second = atHome(relay);
+        world.run(Duration.ofMinutes(1));
+        first.close();
+        assertThat(world.runUntil(() -> relayed(second), Duration.ofMinutes(6))).isTrue();
+    }
 }

@@ -13,10 +13,12 @@ import dev.starling.relay.RelayLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two homes that are connected over a relay become direct over UDP: by DCUtR, and through NATs that it does not pass. */
 final class WaysOfHostsTest {
@@ -94,5 +96,51 @@ final class WaysOfHostsTest {
     })
     void hard_nats_are_passed_where_a_port_can_be_found(NatKind called, NatKind caller, Paths.Way way) {
         assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
+    }
+
+    private void call(Peer caller, Peer called) {
+        world.spawn("call", () -> caller.connect(List.of(Multiaddr.parse("/p2p/" + called.peerId())), SOON));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void more_peers_at_once_than_there_are_searches_take_turns(boolean calls) {
+        Peer relay = relay(new RelayService(LIMITS));
+        Peer one = home(NatKind.PRC, relay);
+        List<Peer> others =
+                Stream.generate(() -> home(NatKind.SYMSEQ, relay)).limit(14).toList();
+        world.run(Duration.ofSeconds(3));
+        others.forEach(other -> call(calls ? one : other, calls ? other : one));
+        world.run(Duration.ofSeconds(10));
+        assertThat(others).allMatch(other -> direct(one, other).isPresent());
+    }
+
+    @Test
+    void a_relay_that_has_restarted_unnoticed_is_asked_for_the_place_again() {
+        Peer relay = relay(new RelayService(LIMITS));
+        Peer one = home(NatKind.PRC, relay);
+        world.run(Duration.ofSeconds(31));
+        world.simulator().rebootNat(world.node(one), true);
+        Peer back = world.restart(world.crash(relay));
+        one.open(back.peerId(), "/ipfs/ping/1.0.0").write(new byte[32]);
+        world.run(Duration.ofMinutes(1));
+        assertThat(home(NatKind.PRC, back).connect(one.addresses(), SOON).remote())
+                .isEqualTo(one.peerId());
+    }
+
+    @Test
+    void holes_are_punched_anew_when_the_direct_way_was_lost() {
+        Peer relay = relay(new PlainRelay());
+        Peer one = home(NatKind.PRC, relay);
+        Peer two = home(NatKind.PRC, relay);
+        world.run(Duration.ofSeconds(3));
+        call(two, one);
+        world.run(SOON);
+        Connection before = direct(two, one).orElseThrow();
+        world.simulator().rebootNat(world.node(two), true);
+        before.open("/ipfs/ping/1.0.0").write(new byte[32]);
+        world.run(SOON);
+
+        assertThat(direct(two, one).orElseThrow().number()).isNotEqualTo(before.number());
     }
 }
