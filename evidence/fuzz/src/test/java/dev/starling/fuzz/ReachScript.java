@@ -19,10 +19,8 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.path.PathCommand;
 import dev.starling.path.PathConfig;
-import dev.starling.path.PathEvent;
 import dev.starling.path.PathMachine;
 import dev.starling.path.Testimony;
-import dev.starling.stun.Bench;
 import java.util.List;
 import java.util.Random;
 
@@ -30,6 +28,15 @@ import java.util.Random;
 final class ReachScript {
     private static final List<Multiaddr> OWN = List.of(Multiaddr.parse("/ip4/198.51.100.7/tcp/4001"));
     private static final PeerId PEER = Identity.generate(new Random(1)).peerId();
+
+    private static final class Deaf<O> extends ScriptEnv<O> {
+        Deaf() {
+            super(1);
+        }
+
+        @Override
+        public void out(O output) {}
+    }
 
     private ReachScript() {}
 
@@ -43,13 +50,13 @@ final class ReachScript {
         say(FirstVersion.asking(PEER, OWN), message);
         say(FirstVersion.answering(PEER), message);
         new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
-                .handle(new DatagramInput.Command<>(new PathCommand.Heard(message)), new Bench<PathEvent>());
+                .handle(new DatagramInput.Command<>(new PathCommand.Heard(message)), new Deaf<>());
         EncodingTargets.read(() -> Testimony.of(message))
                 .ifPresent(said -> assertThat(Testimony.of(said.encoded())).isEqualTo(said));
     }
 
     private static <R> void say(Machine<LayerInput, LayerOutput<R>> machine, Bytes message) {
-        Env<LayerOutput<R>> env = new Bench<Void>().as(output -> {});
+        Env<LayerOutput<R>> env = new Deaf<>();
         machine.handle(new LayerInput.Begin(), env);
         machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(message)), env);
     }
