@@ -36,6 +36,9 @@ final class Doubt {
     /** Nor is it while what was written may still be on its way, at 64 kB a second. */
     private static final long BYTE_NS = 1_000_000_000L / 64_000;
 
+    /** An answer that takes longer may have waited for a busy loop. */
+    private static final long SLOW_NS = 250 * MS;
+
     private static final int ASKED_BESIDE_MAX = 4;
     private static final long FIRST_PAUSE_NS = 500 * MS;
     private static final long LONGEST_PAUSE_NS = 30_000 * MS;
@@ -58,6 +61,8 @@ final class Doubt {
     private boolean found;
     /** From when on silence is a proof; never, until the question has left. */
     private long proofNs = Env.NEVER;
+    /** When the first slow answer came on another connection. */
+    private long slowNs = Env.NEVER;
     /** How often the connection had given a sign of life when it was asked; on its loop. */
     private long signs;
 
@@ -248,6 +253,10 @@ final class Doubt {
         }
         if (proofNs > sinceNs) {
             home.timer(() -> beside(other)).at(Math.clamp(proofNs, home.nowNs(), home.nowNs() + PROOF_NS));
+        } else if (home.nowNs() - sinceNs > SLOW_NS && sinceNs < slowNs) {
+            // Who has just woken up answers everywhere at once, and the other answer may still be on its way.
+            slowNs = Math.min(slowNs, home.nowNs());
+            home.timer(() -> beside(other)).at(home.nowNs() + LostWays.ROUND_NS);
         } else if (connection.relayed()) {
             // The relay may be the one who is busy. Where it is silent as well, it is in doubt itself.
             ways.relayOf(connection)
