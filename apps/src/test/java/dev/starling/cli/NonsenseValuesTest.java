@@ -379,6 +379,8 @@ class NonsenseValuesTest {
                 row("simulate hosts --links 0", "links", "0"),
                 row("simulate nat-changes --kind cone", "there is no NAT", "cone"),
                 row("simulate nat-changes --within 0", "--within", "not 0"),
+                row("simulate nat-mix --hard 30", "--hard", "not 30"),
+                row("simulate nat-mix --peers 65", "--peers", "not 65"),
                 row("simulate nat-matrix --kinds prc,cone", "--kinds", "cone"),
                 row("simulate nat-matrix --latency -1", "--latency", "-1"),
                 row("simulate nat-matrix --latency slow", "--latency", "slow"),

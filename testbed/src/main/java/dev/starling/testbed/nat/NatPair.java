@@ -24,6 +24,8 @@ import java.util.function.BooleanSupplier;
  * or two of them.
  */
 public final class NatPair {
+    static final List<String> TCP_AND_QUIC = List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/");
+
     private static final Duration STEP = Duration.ofMillis(5);
     private static final Duration BEGINNING = Duration.ofSeconds(60);
     /** Whoever has no direct path by then keeps the relay. */
@@ -72,7 +74,7 @@ public final class NatPair {
                 case TCP -> pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
                 case QUIC -> {
                     world.quic();
-                    yield pair.streams(List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/"));
+                    yield pair.streams(TCP_AND_QUIC);
                 }
                 case SRP -> pair.packets();
             };
@@ -96,7 +98,14 @@ public final class NatPair {
         ways.forEach(way -> options.listen(way + port + (way.endsWith("udp/") ? "/quic-v1" : "")));
     }
 
-    private Peer host(NatKind nat, List<String> ways, Peer relay) {
+    static Peer relay(SimulatedWorld world, List<String> ways, RelayService service) {
+        return world.peer(options -> {
+            listen(options.srp(false), ways, 9001);
+            options.protocol(service);
+        });
+    }
+
+    static Peer host(SimulatedWorld world, NatKind nat, List<String> ways, Peer relay) {
         world.nextNat(nat);
         return world.peer(options -> {
             listen(options.srp(false), ways, 4001);
@@ -105,12 +114,9 @@ public final class NatPair {
     }
 
     private Outcome streams(List<String> ways) {
-        Peer relay = world.peer(options -> {
-            listen(options.srp(false), ways, 9001);
-            options.protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
-        });
-        Peer one = host(called, ways, relay);
-        Peer other = host(caller, ways, relay);
+        Peer relay = relay(world, ways, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        Peer one = host(world, called, ways, relay);
+        Peer other = host(world, caller, ways, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
         Duration asked = world.elapsed();
         Connection first;

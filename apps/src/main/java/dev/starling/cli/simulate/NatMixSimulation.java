@@ -1,0 +1,73 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.nat.NatMix;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling simulate nat-mix}. */
+@Command(
+        header = "Many homes behind mixed NATs all call each other at once.",
+        description = {
+            "They know nothing but one relay. Tells how many pairs are connected a minute later, and how many directly;"
+                    + " the exit code is 1 where a pair is not connected.",
+            "",
+            "With --json each run is {\"event\":\"run\",\"seed\",\"pairs\",\"connected\",\"direct\",\"connectedMs\"}."
+        },
+        footer = {"  starling simulate nat-mix", "  starling simulate nat-mix --peers 20 --hard 0.5 --runs 3"})
+final class NatMixSimulation extends Simulation {
+    @Option(
+            names = "--hard",
+            paramLabel = "SHARE",
+            description = "Homes behind symmetric NATs; the others are port-restricted. Default: ${DEFAULT-VALUE}.")
+    private double hard = 0.3;
+
+    NatMixSimulation(Shell shell) {
+        super(shell, 50, 1);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        if (peers() < 2 || peers() > NatMix.HOMES_MAX) {
+            throw new IllegalArgumentException("--peers takes 2 to " + NatMix.HOMES_MAX + ", not " + peers());
+        }
+        if (!(hard >= 0 && hard <= 1)) {
+            throw new IllegalArgumentException("--hard takes a share from 0 to 1, not " + hard);
+        }
+        boolean allConnected = true;
+        for (int i = 0; i < runs; i++) {
+            long seed = firstSeed + i;
+            NatMix mix = NatMix.run(peers(), hard, seed, progress);
+            progress.clear();
+            console.result(() -> json(seed, mix), () -> text(seed, mix));
+            allConnected &= mix.connected() == mix.pairs();
+        }
+        return allConnected;
+    }
+
+    private static JsonLine json(long seed, NatMix mix) {
+        JsonLine line = JsonLine.event("run")
+                .with("seed", seed)
+                .with("pairs", mix.pairs())
+                .with("connected", mix.connected())
+                .with("direct", mix.direct());
+        return mix.connectedAfter()
+                .map(after -> line.with("connectedMs", after.toMillis()))
+                .orElseGet(() -> line.withNull("connectedMs"));
+    }
+
+    private static String text(long seed, NatMix mix) {
+        return String.format(
+                Locale.ROOT,
+                "seed %d: %d of %d pairs connected%s, %.1f%% directly",
+                seed,
+                mix.connected(),
+                mix.pairs(),
+                mix.connectedAfter().map(after -> " within " + after.toSeconds() + " s").orElse(""),
+                100.0 * mix.direct() / mix.pairs());
+    }
+}

@@ -1,0 +1,90 @@
+package dev.starling.testbed.nat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.Progress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Many homes that know one relay, and all call each other at the same moment: what a minute later has come of it.
+ *
+ * @param connected pairs that can talk
+ * @param direct pairs with nobody in between
+ * @param connectedAfter until all pairs could talk; empty where they never could
+ */
+public record NatMix(int pairs, int connected, int direct, Optional<Duration> connectedAfter) {
+    /** A seed relays 64 connections of one peer. */
+    public static final int HOMES_MAX = 64;
+
+    private static final RelayLimits AS_A_SEED =
+            new RelayLimits(3600, 4096, 512, 4096, HOMES_MAX, CircuitLimit.NONE, 1 << 20);
+    private static final Duration LATENCY = Duration.ofMillis(25);
+    private static final Duration BEGINNING = Duration.ofSeconds(10);
+    private static final int SECONDS = 60;
+
+    /**
+     * One run, with TCP and QUIC, and 50 ms to and fro between any two.
+     *
+     * @param homes 2 to {@link #HOMES_MAX}
+     * @param hard the share of them behind symmetric NATs with random ports; the others are port-restricted
+     */
+    public static NatMix run(int homes, double hard, long seed, Progress progress) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(seed).quic().latency(LATENCY, LATENCY)) {
+            Peer relay = NatPair.relay(world, NatPair.TCP_AND_QUIC, new RelayService(AS_A_SEED));
+            List<Peer> all = new ArrayList<>();
+            for (int i = 0; i < homes; i++) {
+                // Spread evenly, so that both kinds call and are called.
+                boolean isHard = Math.round((i + 1) * hard) > Math.round(i * hard);
+                all.add(NatPair.host(world, isHard ? NatKind.SYM : NatKind.PRC, NatPair.TCP_AND_QUIC, relay));
+            }
+            world.run(BEGINNING);
+            for (int i = 0; i < homes; i++) {
+                Peer caller = all.get(i);
+                all.subList(0, i).forEach(called -> world.spawn("call", () -> call(caller, called)));
+            }
+            int pairs = homes * (homes - 1) / 2;
+            Optional<Duration> after = Optional.empty();
+            for (int second = 1; second <= SECONDS; second++) {
+                world.run(Duration.ofSeconds(1));
+                if (after.isEmpty() && pairsWith(all, Connection::isOpen) == pairs) {
+                    after = Optional.of(Duration.ofSeconds(second));
+                }
+                progress.at("seconds", second, SECONDS);
+            }
+            int direct = pairsWith(all, one -> one.isOpen() && !one.relayed());
+            return new NatMix(pairs, pairsWith(all, Connection::isOpen), direct, after);
+        }
+    }
+
+    private static void call(Peer caller, Peer called) {
+        try {
+            caller.connect(List.of(Multiaddr.parse("/p2p/" + called.peerId())), Duration.ofSeconds(SECONDS));
+        } catch (PeerException unreached) {
+            // The pair is missing among those that are counted.
+        }
+    }
+
+    private static int pairsWith(List<Peer> all, Predicate<Connection> wanted) {
+        int pairs = 0;
+        for (int i = 0; i < all.size(); i++) {
+            List<Connection> has = all.get(i).connections();
+            for (Peer called : all.subList(0, i)) {
+                if (has.stream().filter(wanted).anyMatch(one -> one.remote().equals(called.peerId()))) {
+                    pairs++;
+                }
+            }
+        }
+        return pairs;
+    }
+}
