@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,9 @@ public final class Paths implements HostProtocol {
         /** The same over UDP: one has dialed, and the other has opened his router for him. */
         PUNCHED,
         /** As punched, but it took many datagrams to find a port. */
-        SPRAYED;
+        SPRAYED,
+        /** One side has dialed a port that the other's router has mapped. */
+        MAPPED;
 
         private static Way met(HostConnection connection, boolean sprayed) {
             return !connection.remoteAddress().has(MultiaddrProtocol.UDP) ? TCP_OPEN : sprayed ? SPRAYED : PUNCHED;
@@ -42,6 +45,7 @@ public final class Paths implements HostProtocol {
     }
 
     private final Map<PeerId, Way> direct = new ConcurrentHashMap<>();
+    private final Map<PeerId, String> obstacles = new ConcurrentHashMap<>();
     /** On the home loop, as all that follows. */
     private final Map<PeerId, Boolean> meeting = new HashMap<>();
 
@@ -59,6 +63,39 @@ public final class Paths implements HostProtocol {
                 .joined(Paths.class)
                 .map(paths -> paths.direct.get(connection.remote()))
                 .orElse(Way.DIALED);
+    }
+
+    /**
+     * Why a connection still goes by a relay, by the addresses and NATs of both sides, and what helps; for people.
+     *
+     * @return empty for a direct one, before a search has failed, and where the other side does not tell what its NAT does
+     */
+    public static Optional<String> whyRelayed(Peer peer, Connection connection) {
+        return ProtocolHost.of(peer)
+                .joined(Paths.class)
+                .filter(paths -> connection.relayed())
+                .map(paths -> paths.obstacles.get(connection.remote()));
+    }
+
+    /** A search for a direct way has failed. From any thread. */
+    void obstructed(PeerId peer, String why) {
+        ifPresent(peer, () -> obstacles.put(peer, why));
+    }
+
+    /** The direct connection goes through a mapped port. From any thread. */
+    void mapped(PeerId peer) {
+        ifPresent(peer, () -> direct.put(peer, Way.MAPPED));
+    }
+
+    private void ifPresent(PeerId peer, Runnable noting) {
+        ProtocolHost joined = host;
+        if (joined != null) {
+            joined.home().execute(() -> {
+                if (present.contains(peer)) {
+                    noting.run();
+                }
+            });
+        }
     }
 
     /**
@@ -123,6 +160,7 @@ public final class Paths implements HostProtocol {
 
     private void directly(HostConnection connection) {
         PeerId peer = connection.remote();
+        obstacles.remove(peer);
         Boolean sprayed = meeting.get(peer);
         if (sprayed != null) {
             direct.put(peer, Way.met(connection, sprayed));
@@ -135,6 +173,7 @@ public final class Paths implements HostProtocol {
     public void disconnected(PeerId peer) {
         present.remove(peer);
         direct.remove(peer);
+        obstacles.remove(peer);
         meeting.remove(peer);
     }
 }

@@ -31,6 +31,7 @@ public final class Reach {
                     relays,
                     new RelayedPeers(),
                     paths,
+                    new MappedCallers(paths, mapped::addresses),
                     introductions,
                     new LostWays(),
                     new HolePuncher(seen, paths),

@@ -126,7 +126,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
                             machine,
                             List.of(new Endpoint(IpAddress.ANY, 0)),
                             PathMachine.DATAGRAM_BYTES_MAX,
-                            this::told,
+                            event -> told(machine, event),
                             defect -> end("way-broken")));
         } catch (PeerException noSocket) {
             end("way-no-socket");
@@ -163,13 +163,16 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     }
 
     /** On the machine's loop. */
-    private void told(PathEvent event) {
+    private void told(PathMachine machine, PathEvent event) {
         switch (event) {
             case PathEvent.Say(Bytes message) -> say(message);
             case PathEvent.Sprays(IpAddress to) ->
                 host().home()
                         .execute(() -> ways.bursts().begins(to, host().home().nowNs()));
-            case PathEvent.Failed(String code) -> end("way-" + code);
+            case PathEvent.Failed(String code) -> {
+                machine.obstacle().ifPresent(why -> ways.paths().obstructed(connection.remote(), why));
+                end("way-" + code);
+            }
             case PathEvent.Found found -> {
                 host().home()
                         .execute(() -> ways.bursts().answered(found.remote().ip()));

@@ -241,7 +241,7 @@ final class Ways implements HostProtocol {
         inviting = true;
         HostConnection connection = next.get();
         turnedAway.remove(connection.remote());
-        connection.loop().execute(() -> connection.open(List.of(PathTalk.PROTOCOL), invitation()));
+        connection.loop().execute(() -> connection.open(List.of(PathTalk.PROTOCOL), withoutMessage()));
         LinkLoop home = host().home();
         home.timer(() -> {
                     inviting = false;
@@ -250,7 +250,8 @@ final class Ways implements HostProtocol {
                 .at(home.nowNs() + INVITATION_NS);
     }
 
-    private static StreamUse<Boolean> invitation() {
+    /** A stream that says all by being opened. */
+    static StreamUse<Boolean> withoutMessage() {
         return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
             @Override
             public void opened(OpenedStream open) {
@@ -269,7 +270,7 @@ final class Ways implements HostProtocol {
                 again.forget(connection.remote());
                 begin(connection);
             });
-            return invitation();
+            return withoutMessage();
         }
         WaySearch prepared = searches.get(connection.remote());
         if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {

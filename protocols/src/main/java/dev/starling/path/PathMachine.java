@@ -80,6 +80,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private PathMessage.@Nullable GoOn chosen;
     private boolean sprayed;
     private int sent;
+    private @Nullable String obstacle;
 
     /**
      * A side that begins now.
@@ -97,6 +98,11 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     /** How many datagrams have gone to the other side, answers included. */
     public int sent() {
         return sent;
+    }
+
+    /** After {@link PathEvent.Failed}: what is in the way and what helps, for people; empty where the network was not the reason. */
+    public Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle);
     }
 
     @Override
@@ -180,7 +186,10 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
                     chosen = goOn;
                 }
             }
-            case PathMessage.None() -> fail("no-udp-there", env);
+            case PathMessage.None() -> {
+                obstacle = Obstacle.NO_UDP_THERE;
+                fail("no-udp-there", env);
+            }
             case PathMessage.Paid paid -> {}
         }
     }
@@ -250,6 +259,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         Optional<Outlook.View> view = outlook.view();
         if (view.isEmpty()) {
             say(new PathMessage.None(), env);
+            obstacle = Obstacle.NO_UDP_HERE;
             fail("no-udp", env);
             return;
         }
@@ -380,6 +390,9 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     // ---- the end
 
     private void fail(String code, Env<? super DatagramOutput<PathEvent>> env) {
+        if (own != null && theirs != null && !proven) {
+            obstacle = Obstacle.between(own, theirs);
+        }
         end(new PathEvent.Failed(code), env);
     }
 

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.reach.Paths;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatConfig.Doors;
@@ -69,6 +70,20 @@ final class MappedPortsTest {
         assertThat(reaches(two, outer(one))).isTrue();
         assertThat(count(one, "mapped-by-pcp")).isEqualTo(1);
         assertThat(count(two, "mapped-by-nat-pmp")).isEqualTo(1);
+    }
+
+    @Test
+    void both_sides_know_that_a_connection_goes_through_a_mapped_port() {
+        Peer called = home(NatKind.SYM, Doors.GRANTED);
+        Peer caller = home(NatKind.SYM, Doors.GRANTED);
+        Peer open = home(NatKind.OPEN, Doors.GRANTED);
+        world.run(SOON);
+        Connection mapped = caller.connect(outer(called), SOON);
+        Connection plain = caller.connect(outer(open), SOON);
+        world.run(SOON);
+        assertThat(Paths.of(caller, mapped)).isEqualTo(Paths.Way.MAPPED);
+        assertThat(Paths.of(called, called.connections().getFirst())).isEqualTo(Paths.Way.MAPPED);
+        assertThat(Paths.of(caller, plain)).isEqualTo(Paths.Way.DIALED);
     }
 
     private Peer member(Doors doors, boolean maps) {

@@ -31,6 +31,8 @@ final class WaysOfHostsTest {
     /** Until they were connected directly. */
     private Duration took = Duration.ZERO;
 
+    private Optional<String> whyRelayed = Optional.empty();
+
     @AfterEach
     void close() {
         world.close();
@@ -69,7 +71,19 @@ final class WaysOfHostsTest {
         world.runUntil(() -> direct(two, one).isPresent(), SOON);
         took = world.elapsed().minus(asked);
         world.run(Duration.ofMillis(200));
+        whyRelayed = Paths.whyRelayed(two, first);
         return Paths.of(two, direct(two, one).orElse(first));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SYM, SYMSEQ, this side is at [0-9.]+ behind .* sequential ports. the other at [0-9.]+ behind .* random ports",
+        "PRC, BLOCKED, no UDP passes between this side",
+        "BLOCKED, PRC, no UDP passes between the other side"
+    })
+    void who_stays_relayed_is_told_why_and_what_helps(NatKind called, NatKind caller, String why) {
+        meet(called, caller, new RelayService(LIMITS));
+        assertThat(whyRelayed.orElseThrow()).containsPattern(why).contains("--map-ports");
     }
 
     @Test

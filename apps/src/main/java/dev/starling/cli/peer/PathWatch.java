@@ -57,6 +57,7 @@ final class PathWatch {
         Connection now = best(first);
         line.with("path", now.relayed() ? "relayed" : "direct");
         line.with("method", Paths.of(session.peer(), now).code());
+        Paths.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", why));
         time(line, "relayedMs", Optional.ofNullable(relayed.get(first.remote())));
         time(line, "directMs", Optional.ofNullable(direct.get(first.remote())));
         return line;
@@ -73,7 +74,7 @@ final class PathWatch {
             return "";
         }
         return since == null
-                ? " by way of a relay"
+                ? " by way of a relay" + Paths.whyRelayed(session.peer(), first).map(why -> "\nno direct way: " + why).orElse("")
                 : String.format(
                         Locale.ROOT,
                         " by way of a relay, directly after %.1f ms (%s)",

@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
             "With --json each answer is {\"event\":\"pong\",\"seq\",\"rttMs\"}, a ping without answer"
                     + " {\"event\":\"lost\",\"seq\",\"reason\"}, and the last line {\"event\":\"summary\",\"peerId\",\"sent\","
                     + "\"received\",\"minMs\",\"meanMs\",\"maxMs\",\"connectMs\",\"path\",\"method\",\"relayedMs\",\"directMs\"}:"
-                    + " path is direct or relayed, method is dialed, tcp-open, punched or relayed, and the times are those until"
-                    + " there was a connection of each kind."
+                    + " path is direct or relayed, method is dialed, tcp-open, punched, sprayed, mapped or relayed (then"
+                    + " with whyRelayed, where known); the times are those until each path was there."
         },
         footer = {
             "  starling ping /ip4/127.0.0.1/tcp/4001",

@@ -1,0 +1,47 @@
+package dev.starling.reach;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.StreamService;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Tells a caller that it has come in by a mapped port, which looks like any public address from outside. */
+final class MappedCallers implements HostProtocol {
+    private static final String PROTOCOL = "/starling/mapped/1.0.0";
+
+    private final Paths paths;
+    private final Supplier<List<Multiaddr>> mapped;
+
+    /** @param mapped what the router lets in at present; asked on the home loop */
+    MappedCallers(Paths paths, Supplier<List<Multiaddr>> mapped) {
+        this.paths = paths;
+        this.mapped = mapped;
+    }
+
+    @Override
+    public Map<String, StreamService> serves() {
+        return Map.of(PROTOCOL, connection -> {
+            if (connection.outbound() && !connection.relayed()) {
+                paths.mapped(connection.remote());
+            }
+            return Ways.withoutMessage();
+        });
+    }
+
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        if (connection.outbound()
+                || connection.relayed()
+                || said.message().observedAddress().filter(mapped.get()::contains).isEmpty()) {
+            return;
+        }
+        paths.mapped(connection.remote());
+        if (connection.speaks(PROTOCOL)) {
+            connection.loop().execute(() -> connection.open(List.of(PROTOCOL), Ways.withoutMessage()));
+        }
+    }
+}
