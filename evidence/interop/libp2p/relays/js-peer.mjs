@@ -1,4 +1,4 @@
-// A js-libp2p host as its documentation has it for relays, with the library's own limits. One JSON argument: {listen, relays}; `relays`
+// A js-libp2p host as its documentation has it for relays, with the library's own limits. One JSON argument: {listen, announce, relays}; `relays`
 // makes it one. Commands and reports are JSON lines as in ../js-peer.mjs.
 import { createInterface } from 'node:readline'
 import { noise } from '@chainsafe/libp2p-noise'
@@ -23,7 +23,7 @@ process.on('uncaughtException', wrong)
 process.on('unhandledRejection', wrong)
 
 const node = await createLibp2p({
-  addresses: { listen: options.listen },
+  addresses: { listen: options.listen, announce: options.announce ?? [] },
   transports: [tcp(), circuitRelayTransport()],
   connectionEncrypters: [noise()],
   streamMuxers: [yamux()],

@@ -57,11 +57,13 @@ function starling (place, args, input = '') {
   })
 }
 
-async function relay (kind) {
+/** @param home the kind of host that will have a place there */
+async function relay (kind, home) {
   if (kind === 'js') {
-    // It tells of no public address that nobody has verified yet.
+    // It tells of no public address that nobody has verified yet, and a js host whose place came before that has no address.
     const listen = `/ip4/${ADDRESS.relay}/tcp/9001`
-    const { peerId } = await new Js('relay', { relays: true, listen: [listen] }).heard('ready')
+    const announce = home === 'js' ? [listen] : []
+    const { peerId } = await new Js('relay', { relays: true, listen: [listen], announce }).heard('ready')
     return `${listen}/p2p/${peerId}`
   }
   return (await new Running('relay', 'seed', '--listen', `${ADDRESS.relay}:9001`, '--relay').heard('listening')).relay[0]
@@ -112,7 +114,7 @@ for (const middle of KINDS) {
     for (const caller of KINDS) {
       if (middle === home && home === caller && caller === 'js') continue
       await scenario(`${caller} at home → ${middle} relay → ${home} at home: bytes there and back`, async () => {
-        const by = await relay(middle)
+        const by = await relay(middle, home)
         const { host, peerId } = await atHome('one', home, by)
         await echoed('two', caller, by, peerId, 50_000)
         require(host.errors.length === 0, JSON.stringify(host.errors).slice(0, 600))
@@ -145,7 +147,7 @@ await scenario('js with a public address → starling relay → starling at home
 })
 
 await scenario('starling with a public address → js relay → js at home: dialed back directly', async () => {
-  const by = await relay('js')
+  const by = await relay('js', 'js')
   const { host, peerId } = await atHome('one', 'js', by)
   const caller = new Running('far', 'host', '--listen', `/ip4/${ADDRESS.far}/tcp/4001`, '--bootstrap', by, '--echo')
   const { peerId: own } = await caller.heard('listening')
