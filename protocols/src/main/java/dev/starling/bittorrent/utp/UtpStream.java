@@ -370,7 +370,9 @@ final class UtpStream {
     /** What three later ones have passed is lost. */
     private void repeat(int last, Env<? super DatagramOutput<UtpNews>> env) {
         for (Packet packet : underWay) {
-            if (packet.lost || (last - packet.seq & 0xffff) >= 0x8000 || ++packet.passed < PASSED) {
+            // Those that were under way when it left again say nothing of its new copy.
+            boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rttNs;
+            if (packet.lost || tooSoon || (last - packet.seq & 0xffff) >= 0x8000 || ++packet.passed < PASSED) {
                 continue;
             }
             if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {

@@ -105,6 +105,18 @@ class UtpMachineTest {
     }
 
     @Test
+    void a_lost_packet_is_not_repeated_for_every_three_that_were_under_way_behind_it() {
+        connect();
+        Predicate<Datagram> chosen = one -> one.kind() == 0 && one.data()[16] == 1 && one.data()[17] == 0;
+        lost = one -> chosen.test(one) && a.sent.stream().filter(chosen).count() == 1;
+        a.wish(new UtpWish.Write(1, new byte[1_000_000]));
+        run(nowNs + 4 * SECOND);
+
+        assertThat(b.received.size()).isEqualTo(1_000_001);
+        assertThat(a.sent.stream().filter(chosen).count()).isBetween(2L, 3L);
+    }
+
+    @Test
     void a_line_that_was_dead_for_a_moment_costs_one_silence_and_not_one_for_each_packet() {
         connect();
         a.wish(new UtpWish.Write(1, new byte[3_000_000]));
