@@ -2,7 +2,7 @@ package dev.starling.bittorrent.swarm;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +11,7 @@ import java.util.Map;
 final class Contacts {
     private static final int KNOWN_MAX = 2_000;
     private static final int FAILURES_MAX = 6;
+    private static final int OWN_DOUBLINGS_MAX = 4;
     private static final long SECOND = 1_000_000_000L;
     private static final long AGAIN_NS = 15 * SECOND;
     /** Below these, servers of other kinds listen, which strangers may want us to knock at. */
@@ -22,6 +23,12 @@ final class Contacts {
         boolean inUse;
         /** Has everything: of no use to who has that, too. */
         boolean seed;
+        /** Named by the user: nobody would tell of it again. */
+        boolean own;
+
+        boolean isDue(boolean complete, long nowNs) {
+            return !inUse && nextNs <= nowNs && !(complete && seed);
+        }
     }
 
     private final boolean privateAddresses;
@@ -38,13 +45,14 @@ final class Contacts {
         }
         if (known.size() >= KNOWN_MAX && !known.containsKey(at)) {
             Endpoint oldest = known.entrySet().stream()
-                    .filter(one -> !one.getValue().inUse)
+                    .filter(one -> !one.getValue().inUse && !one.getValue().own)
                     .map(Map.Entry::getKey)
                     .findFirst()
                     .orElse(at);
             known.remove(oldest);
         }
-        known.computeIfAbsent(at, _ -> new Contact());
+        Contact contact = known.computeIfAbsent(at, _ -> new Contact());
+        contact.own |= own;
     }
 
     private boolean isUsual(Endpoint at) {
@@ -53,23 +61,24 @@ final class Contacts {
     }
 
     /**
-     * Some that may be tried now; they are in use from then on.
+     * Some that may be tried now, first those that have failed least; they are in use from then on.
      *
      * @param complete whether we have everything
      */
     List<Endpoint> take(int count, boolean complete, long nowNs) {
-        List<Endpoint> taken = new ArrayList<>();
-        for (Map.Entry<Endpoint, Contact> one : known.entrySet()) {
-            if (taken.size() >= count) {
-                break;
-            }
-            Contact contact = one.getValue();
-            if (!contact.inUse && contact.nextNs <= nowNs && !(complete && contact.seed)) {
-                contact.inUse = true;
-                taken.add(one.getKey());
-            }
-        }
+        List<Endpoint> taken = known.entrySet().stream()
+                .filter(one -> one.getValue().isDue(complete, nowNs))
+                .sorted(Comparator.comparingInt(one -> one.getValue().own ? -1 : one.getValue().failures))
+                .limit(count)
+                .map(Map.Entry::getKey)
+                .toList();
+        taken.forEach(this::use);
         return taken;
+    }
+
+    /** Whether somebody waits to be tried. */
+    boolean hasDue(boolean complete, long nowNs) {
+        return known.values().stream().anyMatch(one -> one.isDue(complete, nowNs));
     }
 
     /** A peer that came to us, or that we have reached: not dialed again meanwhile. */
@@ -99,6 +108,9 @@ final class Contacts {
         }
         contact.inUse = false;
         contact.failures = lasted ? 1 : contact.failures + 1;
+        if (contact.own) {
+            contact.failures = Math.min(contact.failures, OWN_DOUBLINGS_MAX);
+        }
         contact.nextNs = nowNs + (AGAIN_NS << contact.failures);
         if (contact.failures > FAILURES_MAX) {
             known.remove(at);

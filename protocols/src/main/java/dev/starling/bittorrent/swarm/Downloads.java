@@ -34,8 +34,10 @@ final class Downloads {
         wasted += bytes;
     }
 
+    /** The slow come last: they would take back what they have just failed to bring. */
     void askAll(Picker picker, Env<? super TorrentOutput> env) {
-        partners.forEach(partner -> ask(partner, picker, env));
+        partners.stream().filter(partner -> !partner.slow).forEach(partner -> ask(partner, picker, env));
+        partners.stream().filter(partner -> partner.slow).forEach(partner -> ask(partner, picker, env));
     }
 
     void ask(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
@@ -97,6 +99,7 @@ final class Downloads {
         from.came++;
         from.window += from.growing ? 1 : 0;
         from.cameAtNs = env.nowNs();
+        from.tradedAtNs = env.nowNs();
         from.slow = false;
         switch (picker.came(block, from.peer)) {
             case KNOWN -> wasted += data.length();

@@ -79,6 +79,8 @@ final class Partner implements Slots.Candidate {
 
     long heardAtNs;
     long saidAtNs;
+    /** When a block last went either way. */
+    long tradedAtNs;
 
     Partner(int peer, Endpoint at, boolean dialed, WireHandshake theirs, long nowNs) {
         this.peer = peer;
@@ -89,6 +91,7 @@ final class Partner implements Slots.Candidate {
         heardAtNs = nowNs;
         saidAtNs = nowNs;
         cameAtNs = nowNs;
+        tradedAtNs = nowNs;
     }
 
     void say(WireMessage message, Env<? super TorrentOutput> env) {

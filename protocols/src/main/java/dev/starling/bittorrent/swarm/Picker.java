@@ -103,7 +103,7 @@ final class Picker {
     /** What this partner is to give next. */
     Optional<Block> next(Partner partner, RandomGenerator random) {
         Begun chosen = begun.get(partner.giving);
-        if (chosen == null || chosen.free == 0) {
+        if (chosen == null || chosen.free == 0 || (fromOne.get(chosen.piece) && chosen.giver != partner.peer)) {
             chosen = choose(partner, random);
         }
         if (chosen == null) {
@@ -206,11 +206,12 @@ final class Picker {
         return true;
     }
 
-    /** Somebody gives a piece no more. */
+    /** Somebody gives his pieces no more: what he was asked for may reach over several. */
     void leave(Partner partner) {
-        Begun one = begun.get(partner.giving);
-        if (one != null && one.giver == partner.peer) {
-            one.giver = NONE;
+        for (Begun one : begun.values()) {
+            if (one.giver == partner.peer) {
+                one.giver = NONE;
+            }
         }
         partner.giving = NONE;
     }

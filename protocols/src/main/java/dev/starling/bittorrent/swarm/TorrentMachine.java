@@ -8,6 +8,7 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private static final long CONTACTS_NS = 60 * SECOND;
     private static final long ALIVE_NS = 100 * SECOND;
     private static final long SILENT_NS = 180 * SECOND;
+    private static final long IDLE_NS = 300 * SECOND;
     private static final long LASTED_NS = 60 * SECOND;
 
     private final TorrentConfig config;
@@ -434,6 +436,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         env.out(new TorrentOutput.Notify(new TorrentEvent.Got(in.piece())));
         boolean complete = known.complete();
         if (complete) {
+            tellState(env);
             env.out(new TorrentOutput.Notify(new TorrentEvent.Complete()));
         }
         for (Partner partner : List.copyOf(partners.values())) {
@@ -504,6 +507,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         describe(env);
         if (env.nowNs() >= roundNs) {
             roundNs = env.nowNs() + ROUND_NS;
+            makeRoom(env);
             round(env);
         }
         if (env.nowNs() >= contactsNs) {
@@ -517,6 +521,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             }
         }
         dial(env);
+        tellState(env);
+    }
+
+    private void tellState(Env<? super TorrentOutput> env) {
         Picker known = picker;
         long seeds = partners.values().stream()
                 .filter(one -> one.isSeed(known == null ? 0 : known.pieces()))
@@ -536,6 +544,19 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         Picker known = picker;
         if (known != null) {
             downloads.lookAt(partner, known, env);
+        }
+    }
+
+    /** Where places are short, the one who has been of no use for longest leaves: otherwise the idle hold all of them in the end. */
+    private void makeRoom(Env<? super TorrentOutput> env) {
+        boolean complete = picker != null && picker.complete();
+        boolean crowded = partners.size() >= config.peersMax()
+                || (2 * partners.size() >= config.peersMax() && contacts.hasDue(complete, env.nowNs()));
+        if (crowded) {
+            partners.values().stream()
+                    .filter(one -> !one.interested && !one.wanting && env.nowNs() - one.tradedAtNs > IDLE_NS)
+                    .min(Comparator.comparingLong(one -> one.tradedAtNs))
+                    .ifPresent(one -> drop(one, "neither wants anything, and places are short", env));
         }
     }
 

@@ -96,6 +96,7 @@ final class Uploads {
         to.asks.removeFirst();
         to.leaving += block.length();
         to.saidAtNs = env.nowNs();
+        to.tradedAtNs = env.nowNs();
         to.served = ++blocks;
         sent += block.length();
         env.out(new TorrentOutput.Serve(to.peer, block));

@@ -150,6 +150,41 @@ class TorrentMachineTest {
         assertThat(outputs(TorrentOutput.Write.class)).isEmpty();
     }
 
+    @Test
+    void pieces_that_were_wrong_are_all_gone_on_with_when_their_giver_leaves() {
+        Picker picker = new Picker(torrent(2, false), new BitSet());
+        picker.wrong(0);
+        picker.wrong(1);
+        Partner first = partnerWithTwoPieces(1);
+        for (int i = 0; i < 8; i++) {
+            first.asked.add(picker.next(first, random).orElseThrow());
+        }
+        new Downloads(List.of(first)).release(first, picker);
+        Partner second = partnerWithTwoPieces(2);
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(picker.next(second, random)).isPresent();
+        }
+    }
+
+    private Partner partnerWithTwoPieces(int peer) {
+        Partner partner = new Partner(peer, at(peer), true, new WireHandshake(OURS, id(peer), true, true, true), nowNs);
+        partner.has.set(0, 2);
+        return partner;
+    }
+
+    @Test
+    void who_brings_nothing_does_not_keep_a_piece_that_was_wrong() {
+        open(torrent(1, false), false);
+        seed(1, true);
+        said(1, WireMessage.Request.class).forEach(one -> say(1, data(one.block())));
+        give(new TorrentInput.Checked(0, false));
+        seed(2, true);
+        pass(25);
+
+        assertThat(said(2, WireMessage.Request.class)).hasSize(4);
+    }
+
     // ---- turns
 
     @Test
@@ -213,6 +248,47 @@ class TorrentMachineTest {
     }
 
     // ---- connections
+
+    @Test
+    void the_idle_make_room_only_when_somebody_waits_to_be_dialed() {
+        open(torrent(8, false), false);
+        for (int peer = 1; peer <= 40; peer++) {
+            link(peer, at(peer), false, true);
+        }
+        for (int minute = 0; minute < 6; minute++) {
+            pass(60);
+            for (int peer = 1; peer <= 40; peer++) {
+                say(peer, new WireMessage.KeepAlive());
+            }
+        }
+        assertThat(outputs(TorrentOutput.Drop.class)).isEmpty();
+        give(new TorrentInput.Found(List.of(at(41)), false));
+        pass(30);
+
+        assertThat(outputs(TorrentOutput.Drop.class)).hasSize(1);
+        assertThat(outputs(TorrentOutput.Dial.class)).containsExactly(new TorrentOutput.Dial(at(41)));
+    }
+
+    @Test
+    void a_peer_that_the_user_has_named_is_never_given_up() {
+        Contacts contacts = new Contacts(false);
+        contacts.found(at(1), true);
+        for (int i = 0; i < 100; i++) {
+            assertThat(contacts.take(1, false, nowNs)).containsExactly(at(1));
+            contacts.left(at(1), false, nowNs);
+            nowNs += 240 * SECOND;
+        }
+    }
+
+    @Test
+    void an_untried_address_comes_before_one_that_has_failed() {
+        Contacts contacts = new Contacts(false);
+        contacts.found(at(1), false);
+        contacts.found(at(2), false);
+        contacts.left(at(1), false, nowNs);
+
+        assertThat(contacts.take(1, false, nowNs + 60 * SECOND)).containsExactly(at(2));
+    }
 
     @Test
     void two_who_have_everything_do_not_meet_twice() {
