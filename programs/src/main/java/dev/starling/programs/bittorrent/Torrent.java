@@ -300,11 +300,11 @@ public final class Torrent implements AutoCloseable {
             case TorrentEvent.Complete e -> {
                 TorrentDisk files = disk;
                 if (files != null) {
-                    files.finish(complete::complete);
-                    // Trackers count who has fetched it (BEP 3).
+                    // Trackers count who has fetched it (BEP 3). First, since who waits for the end may close at once.
                     if (!wholeBefore) {
                         completed.accept(this);
                     }
+                    files.finish(complete::complete);
                 }
             }
             case TorrentEvent.Wrong e -> wrong.incrementAndGet();

@@ -24,9 +24,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Asks trackers for the peers of torrents, by HTTP and by datagrams. */
@@ -47,6 +49,8 @@ final class Trackers implements AutoCloseable {
     private final Map<Long, Pending<Announce.Answer>> questions = new ConcurrentHashMap<>();
     private final Map<Torrent, Followed> followed = new ConcurrentHashMap<>();
     private final Map<String, String> problems = new ConcurrentHashMap<>();
+    /** Announcements under way that say "completed" or "stopped": nobody would repeat them. */
+    private final Set<Pending<Boolean>> lastWords = new CopyOnWriteArraySet<>();
 
     private record Followed(
             Torrent torrent, Bytes infoHash, Bytes peerId, int port, MachineRun<Announcer.Input, Announcer.Ask> run) {}
@@ -80,7 +84,7 @@ final class Trackers implements AutoCloseable {
                 announcer,
                 new Announcer.Input.Tick(),
                 new SplittableRandom(peerId.hashCode() + (long) infoHash.hashCode()),
-                ask -> world.spawn("asks a tracker", () -> ask(torrent, ask)));
+                ask -> send(torrent, ask));
         followed.put(torrent, new Followed(torrent, infoHash, peerId, port, run));
         run.start("trackers");
     }
@@ -102,6 +106,21 @@ final class Trackers implements AutoCloseable {
 
     Map<String, String> problems() {
         return new TreeMap<>(problems);
+    }
+
+    private void send(Torrent torrent, Announcer.Ask ask) {
+        Pending<Boolean> done = world.pending();
+        if (ask.event() == Announce.Event.COMPLETED || ask.event() == Announce.Event.STOPPED) {
+            lastWords.add(done);
+        }
+        world.spawn("asks a tracker", () -> {
+            try {
+                ask(torrent, ask);
+            } finally {
+                lastWords.remove(done);
+                done.complete(true);
+            }
+        });
     }
 
     private void ask(Torrent torrent, Announcer.Ask ask) {
@@ -215,22 +234,23 @@ final class Trackers implements AutoCloseable {
         }
     }
 
+    private void awaitLastWords(Duration until) {
+        for (Pending<Boolean> one : List.copyOf(lastWords)) {
+            Duration left = until.minus(world.elapsed());
+            if (left.isPositive()) {
+                one.await(left);
+            }
+        }
+    }
+
     /** Says goodbye, and waits for that a little. */
     @Override
     public void close() {
-        if (!followed.isEmpty()) {
-            Pending<Boolean> over = world.pending();
-            AtomicLong left = new AtomicLong(followed.size());
-            for (Followed one : followed.values()) {
-                world.spawn("leaves a swarm", () -> {
-                    one.run().give(new Announcer.Input.Stop());
-                    if (left.decrementAndGet() == 0) {
-                        over.complete(true);
-                    }
-                });
-            }
-            over.await(FAREWELL);
-        }
+        Duration began = world.elapsed();
+        // A "completed" that came after the goodbye would put us on the tracker's list again.
+        awaitLastWords(began.plus(FAREWELL.dividedBy(2)));
+        followed.values().forEach(one -> one.run().give(new Announcer.Input.Stop()));
+        awaitLastWords(began.plus(FAREWELL));
         followed.values().forEach(one -> one.run().close());
         datagrams.close();
     }

@@ -134,9 +134,7 @@ class TorrentSwarmTest {
         assertThat(fetched.progress().have()).isZero();
     }
 
-    @Test
-    void a_tracker_hears_at_once_that_we_have_everything_and_counts_no_download() {
-        List<Announce> heard = new ArrayList<>();
+    private DatagramRun<Void> tracker(List<Announce> heard) {
         DatagramRun<Void> tracker = world.datagrams()
                 .open(new DatagramJob<>(
                         "tracker",
@@ -151,6 +149,35 @@ class TorrentSwarmTest {
                         event -> {},
                         broken -> {}));
         tracker.begin();
+        return tracker;
+    }
+
+    @Test
+    void who_ends_as_soon_as_all_is_there_tells_the_tracker_of_both() {
+        List<Announce> heard = new ArrayList<>();
+        DatagramRun<Void> tracker = tracker(heard);
+        Metainfo told = TorrentMaker.make(
+                MemoryFiles.of(film, PIECE), PIECE, List.of(List.of("udp://" + tracker.local(0))), false, read -> {});
+        TorrentClient client = client();
+        Torrent fetched = client.add(told, known -> new MemoryFiles(BYTES));
+        // After a minute our address has to be proven to the tracker again.
+        world.run(Duration.ofSeconds(70));
+        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        client.close();
+        world.run(Duration.ofSeconds(5));
+
+        assertThat(heard)
+                .extracting(Announce::event)
+                .containsExactly(Announce.Event.STARTED, Announce.Event.COMPLETED, Announce.Event.STOPPED);
+        assertThat(heard.getLast().received()).isEqualTo(BYTES);
+        tracker.close();
+    }
+
+    @Test
+    void a_tracker_hears_at_once_that_we_have_everything_and_counts_no_download() {
+        List<Announce> heard = new ArrayList<>();
+        DatagramRun<Void> tracker = tracker(heard);
         Metainfo told = TorrentMaker.make(
                 MemoryFiles.of(film, PIECE), PIECE, List.of(List.of("udp://" + tracker.local(0))), false, read -> {});
         Torrent given = client().add(told, known -> MemoryFiles.of(film, PIECE));
