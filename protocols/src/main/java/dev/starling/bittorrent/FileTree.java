@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 final class FileTree {
     private static final int FILES_MAX = 1_000_000;
     private static final long BYTES_MAX = 1L << 60;
+    // A folder's name, and the hashes of equal files, are written once and take memory for each file.
+    private static final int PIECES_MAX = 1 << 21;
+    private static final int LETTERS_MAX = 32 << 20;
 
     private final long pieceBytes;
     private static final int HASH_BYTES = 32;
@@ -22,6 +25,7 @@ final class FileTree {
     private final List<Root> roots = new ArrayList<>();
 
     private long at;
+    private long letters;
 
     /** What a file's pieces are checked against. */
     private record Root(long bytes, Bytes hash) {}
@@ -115,6 +119,13 @@ final class FileTree {
         }
         pad();
         files.add(new Metainfo.File(Metainfo.path(path, false), length, false));
+        letters += files.getLast().path().length();
+        if (letters > LETTERS_MAX) {
+            throw new IllegalArgumentException("the torrent's paths have more than " + LETTERS_MAX + " letters in all");
+        }
+        if (Math.ceilDiv(at + length, pieceBytes) > PIECES_MAX) {
+            throw new IllegalArgumentException("the torrent has more than " + PIECES_MAX + " pieces");
+        }
         if (length > 0) {
             Bytes root = file.bytes("pieces root");
             if (root.length() != HASH_BYTES) {

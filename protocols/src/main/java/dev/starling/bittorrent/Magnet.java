@@ -43,7 +43,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         for (String part : text.strip().substring(SCHEME.length()).split("&", MANY)) {
             int equals = part.indexOf('=');
             String key = equals < 0 ? part : part.substring(0, equals);
-            String value = URLDecoder.decode(part.substring(equals + 1), StandardCharsets.UTF_8);
+            String value = decoded(part.substring(equals + 1));
             // Several of one kind may be numbered: tr.1, tr.2.
             switch (key.toLowerCase(Locale.ROOT).replaceFirst("\\.[0-9]+$", "")) {
                 // A hybrid torrent has both; the first version's is what most peers know.
@@ -60,6 +60,11 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + FIRST + "…");
         }
         return new Magnet(hash, name, trackers, peers);
+    }
+
+    /** Web pages leave a percent sign in a name as it is. */
+    private static String decoded(String text) {
+        return URLDecoder.decode(text.replaceAll("%(?![0-9A-Fa-f]{2})", "%25"), StandardCharsets.UTF_8);
     }
 
     /** It may be a host's name, which is not looked up: others are found without it. */

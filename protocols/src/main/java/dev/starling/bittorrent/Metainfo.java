@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What a torrent file says (BEP 3, 12, 19, 27, 47, 52): which files there are, and how their pieces are told from wrong ones. The contents of all files, one behind
@@ -40,6 +41,8 @@ public record Metainfo(
     private static final int VALUES_MAX = 3_000_000;
     private static final int PIECE_BYTES_MAX = 1 << 29;
     private static final int FILES_MAX = 1_000_000;
+    private static final int PATH_LETTERS_MAX = 4_096;
+    private static final int TIERS_MAX = 2_000;
     private static final int TRACKERS_MAX = 200;
     private static final Bencoded NOTHING = Bencoded.read(new byte[] {'d', 'e'}, 1);
     private static final long BYTES_MAX = 1L << 60;
@@ -79,6 +82,10 @@ public record Metainfo(
             trackers.add(texts(tier));
         }
         trackers.removeIf(List::isEmpty);
+        if (trackers.size() > TIERS_MAX) {
+            throw new IllegalArgumentException("the torrent wants " + trackers.size()
+                    + " trackers to be asked at once; at most " + TIERS_MAX + " are");
+        }
         if (trackers.isEmpty() && !all.text("announce", "").isBlank()) {
             trackers.add(List.of(all.text("announce", "").strip()));
         }
@@ -180,6 +187,11 @@ public record Metainfo(
 
     /** The names of a path as one, none of which leads elsewhere. */
     static String path(List<String> names, boolean padding) {
+        long letters = names.stream().mapToLong(name -> name.length() + 1L).sum() - 1;
+        if (letters > PATH_LETTERS_MAX) {
+            throw new IllegalArgumentException(
+                    "the torrent has a path of " + letters + " letters; at most " + PATH_LETTERS_MAX + " are taken");
+        }
         if (!padding && (names.isEmpty() || !names.stream().allMatch(Metainfo::isName))) {
             throw new IllegalArgumentException("the torrent calls a file \"" + String.join("/", names)
                     + "\", which leads out of its folder or is no name");
@@ -196,7 +208,7 @@ public record Metainfo(
 
     /** No file stands where another one does, or where a folder has to be; the lengths have a sum. */
     private static void distinct(List<File> files) {
-        Map<String, Boolean> seen = new TreeMap<>();
+        TreeSet<String> seen = new TreeSet<>();
         long sum = 0;
         for (File file : files) {
             if (file.bytes() > BYTES_MAX - sum) {
@@ -206,16 +218,14 @@ public record Metainfo(
             if (file.padding()) {
                 continue;
             }
-            if (seen.put(file.path(), true) != null) {
+            if (!seen.add(file.path())) {
                 throw new IllegalArgumentException("the torrent has \"" + file.path() + "\" twice");
             }
-            for (int slash = file.path().indexOf('/');
-                    slash > 0;
-                    slash = file.path().indexOf('/', slash + 1)) {
-                if (Boolean.TRUE.equals(seen.putIfAbsent(file.path().substring(0, slash), false))) {
-                    throw new IllegalArgumentException(
-                            "the torrent has \"" + file.path().substring(0, slash) + "\" as a file and as a folder");
-                }
+        }
+        for (String path : seen) {
+            String below = seen.ceiling(path + "/");
+            if (below != null && below.startsWith(path + "/")) {
+                throw new IllegalArgumentException("the torrent has \"" + path + "\" as a file and as a folder");
             }
         }
         if (sum == 0) {

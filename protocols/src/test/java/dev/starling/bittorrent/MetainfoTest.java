@@ -23,6 +23,13 @@ class MetainfoTest {
     }
 
     @Test
+    void a_bare_percent_sign_in_the_name_does_not_spoil_a_magnet_link() {
+        Magnet link = Magnet.parse("magnet:?xt=urn:btih:" + "ab".repeat(20) + "&dn=100%+free%21");
+
+        assertThat(link.name()).isEqualTo("100% free!");
+    }
+
+    @Test
     void values_are_numbers_bytes_lists_and_tables() {
         Bencoded table = read("d3:cow3:moo4:spaml1:ai-3eee");
 

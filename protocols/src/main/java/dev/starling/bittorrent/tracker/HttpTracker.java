@@ -58,7 +58,8 @@ public final class HttpTracker {
      * @throws IllegalArgumentException for a refusal, with its reason, and for nonsense
      */
     public static Announce.Answer answer(byte[] body) {
-        Bencoded said = Bencoded.read(body, VALUES_MAX);
+        // Scripts on web servers leave blanks or warnings behind their answer.
+        Bencoded said = Bencoded.first(body, VALUES_MAX);
         said.get("failure reason").flatMap(Bencoded::text).ifPresent(reason -> {
             throw new IllegalArgumentException("it refuses: " + reason);
         });

@@ -66,6 +66,13 @@ class TrackerTest {
     }
 
     @Test
+    void what_stands_behind_an_answer_does_not_spoil_it() {
+        byte[] body = Bytes.utf8("d8:intervali900e5:peers6:abcdefe \n<br>").toArray();
+
+        assertThat(HttpTracker.answer(body).peers()).hasSize(1);
+    }
+
+    @Test
     void peers_learn_of_each_other_until_they_leave() {
         TrackerTable table = new TrackerTable(10, 10);
         table.announce(announce(1, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random);
