@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param pieceBytes the length of each piece but the last
  * @param hashes 20 bytes for each piece, or 32 in a torrent of version 2 alone; none where only peers know them
  * @param files in their order
+ * @param row where they lie
  * @param secret whether peers are to be learned from its trackers only
  * @param infoHash what the swarm is known by
  * @param info the part that the hash is of, as it was written
@@ -30,6 +31,7 @@ public record Metainfo(
         int pieceBytes,
         Bytes hashes,
         List<File> files,
+        FileRow row,
         boolean secret,
         Bytes infoHash,
         Bytes info,
@@ -137,6 +139,7 @@ public record Metainfo(
                 (int) pieceBytes,
                 hashes,
                 files,
+                FileRow.of(files),
                 info.number("private", 0) == 1,
                 Bytes.wrap(
                                 onlySecond
@@ -146,7 +149,7 @@ public record Metainfo(
                 info.raw(),
                 trackers,
                 webSeeds);
-        long pieces = Math.ceilDiv(read.rowBytes(), pieceBytes);
+        long pieces = Math.ceilDiv(read.row.bytes(), pieceBytes);
         if (!onlySecond && hashes.length() != pieces * HASH_BYTES) {
             throw new IllegalArgumentException("the torrent has hashes for " + hashes.length() / (double) HASH_BYTES
                     + " pieces, and " + pieces + " pieces");
@@ -233,10 +236,6 @@ public record Metainfo(
         }
     }
 
-    private long rowBytes() {
-        return files.stream().mapToLong(File::bytes).sum();
-    }
-
     /** Whether its pieces are known by version 2 alone, where each ends with its file and padding is never sent. */
     private boolean isSecond() {
         return hashes.length() != (long) HASH_BYTES * pieces();
@@ -244,26 +243,22 @@ public record Metainfo(
 
     /** Of all that peers give. */
     public long bytes() {
-        return isSecond()
-                ? files.stream()
-                        .filter(file -> !file.padding())
-                        .mapToLong(File::bytes)
-                        .sum()
-                : rowBytes();
+        return isSecond() ? row.contentBytes() : row.bytes();
     }
 
     public int pieces() {
-        return (int) Math.ceilDiv(rowBytes(), pieceBytes);
+        return (int) Math.ceilDiv(row.bytes(), pieceBytes);
     }
 
     /** The length of one piece. */
     public int bytesOf(int piece) {
-        return shorter().getOrDefault(piece, pieceBytes);
+        long begin = (long) piece * pieceBytes;
+        return (int) Math.min(pieceBytes, (isSecond() ? row.endAt(begin) : row.bytes()) - begin);
     }
 
     /** The length of the last piece with padding. */
     public int lastBytes() {
-        return (int) (rowBytes() - (pieces() - 1L) * pieceBytes);
+        return (int) (row.bytes() - (pieces() - 1L) * pieceBytes);
     }
 
     /** The lengths of pieces that are shorter than others. */
@@ -289,18 +284,7 @@ public record Metainfo(
 
     /** What a piece's bytes are given to, to see whether it {@link #isPiece}. */
     public PieceHash hashOf(int piece) {
-        if (!isSecond()) {
-            return PieceHash.first();
-        }
-        long begin = (long) piece * pieceBytes;
-        long at = 0;
-        for (File file : files) {
-            at += file.bytes();
-            if (at > begin) {
-                return PieceHash.second(file.bytes(), pieceBytes);
-            }
-        }
-        throw new IllegalArgumentException("there is no piece " + piece);
+        return isSecond() ? PieceHash.second(row.lengthAt((long) piece * pieceBytes), pieceBytes) : PieceHash.first();
     }
 
     /** Whether its pieces can be told from wrong ones by this program. */
