@@ -84,8 +84,11 @@ final class Feed implements AutoCloseable {
 
     /** One more reader, who is told everything first. */
     synchronized void join(EventStream reader) {
-        gather();
-        told = shown.testbed().overview();
+        // Changes are told from one picture for all, so that those who read already have to be brought up to it.
+        if (!tell()) {
+            gather();
+            told = shown.testbed().overview();
+        }
         readers.add(reader);
         begin(List.of(reader));
         notifyAll();
