@@ -111,6 +111,10 @@ final class ControlsTest {
                     overview -> overview.peers().size() == 12);
             press(page, "kill");
             logs(page, "there is no peer 5");
+            // Time is not left slow for a message that was refused.
+            page.evaluate("async () => (await import('/controls.js')).press('publish')");
+            testbed.live().fresh().join();
+            comesTrue(page, testbed, "speed 1", overview -> overview.clock().speed() == 1);
 
             choose(page, 0, 1);
             press(page, "ping-ab");

@@ -66,6 +66,13 @@ final class TimeLineTest {
                     .isEqualTo(some);
             page.click("#tl-now");
             assertThat(page.evaluate(SHOWN)).isEqualTo(now);
+
+            // The line goes on growing with the run.
+            obey(testbed, "step 5s", "loss 0");
+            page.waitForFunction("() => starling.timeline().marks.some(mark => /^loss 0(.0)?$/.test(mark.text))");
+            page.waitForFunction("""
+                    () => { const box = document.getElementById('tl-marks');
+                      return [...box.querySelectorAll('path')].every(mark => mark.transform.baseVal[0].matrix.e <= box.clientWidth); }""");
             assertThat(chromium.complaints()).isEmpty();
         }
     }

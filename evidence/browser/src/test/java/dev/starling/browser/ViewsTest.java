@@ -104,6 +104,12 @@ final class ViewsTest {
             page.waitForFunction("() => starling.spacetime().inconsistent > 0");
             Chromium.sees(page, "#st-status", "inconsistent");
             Chromium.screenshot(page, "view-spacetime-cut");
+            Object red = page.evaluate("() => starling.spacetime().inconsistent");
+            for (String kind : List.of("PING", "PUBLISH")) {
+                page.selectOption("#st-kind", kind);
+                page.evaluate("() => new Promise(done => requestAnimationFrame(done))");
+                Chromium.sees(page, "#st-status", "inconsistent: " + red + " red");
+            }
             assertThat(chromium.complaints()).isEmpty();
         }
     }

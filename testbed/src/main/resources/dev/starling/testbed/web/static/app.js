@@ -178,6 +178,14 @@ follow(event => event.type === 'overlay' ? location.reload() : take(event), stat
   }
 });
 
+// An address that is pasted into this tab differs only behind the #, and for that a browser loads nothing.
+addEventListener('hashchange', event => {
+  if (new URL(event.newURL).hash.includes('=')) {
+    history.replaceState(null, '', event.newURL);
+    location.reload();
+  }
+});
+
 // ---- sharing
 
 const encode = text => btoa(String.fromCharCode(...new TextEncoder().encode(text))).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');

@@ -8,6 +8,8 @@ const $ = id => document.getElementById(id);
 let charts = null;
 let shown = false;
 let last = 0;
+let later;
+const legends = {}; // What the reader has made of each: a chart that is drawn anew forgets it.
 
 function begin() {
   charts = {};
@@ -16,6 +18,9 @@ function begin() {
   for (const name of ['delay', 'coverage', 'traffic', 'drops']) {
     charts[name] = echarts.init($('ch-' + name), null, { renderer: 'canvas' });
     sizes.observe($('ch-' + name));
+    legends[name] = {};
+    charts[name].on('legendselectchanged', ({ selected }) => { legends[name].selected = selected; });
+    charts[name].on('legendscroll', ({ scrollDataIndex }) => { legends[name].scrollDataIndex = scrollDataIndex; });
   }
   for (const name of ['delay', 'coverage']) {
     charts[name].on('click', bar => choose(items()[bar.dataIndex].id));
@@ -27,13 +32,13 @@ const tooltip = () => ({
   backgroundColor: colour('panel'), borderColor: colour('line'), textStyle: { color: colour('text'), fontSize: 12 },
 });
 
-function frame(more) {
+function frame(name, more) {
   const line = { lineStyle: { color: colour('line') } };
   const label = { color: colour('dim'), fontSize: 11 };
   return {
     animation: false, textStyle: { fontFamily: 'system-ui, sans-serif' }, tooltip: tooltip(),
     grid: { left: 52, right: 26, top: 34, bottom: 34 },
-    legend: { textStyle: { color: colour('dim'), fontSize: 11 }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll' },
+    legend: { textStyle: { color: colour('dim'), fontSize: 11 }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll', ...legends[name] },
     xAxis: { axisLine: line, axisLabel: label, ...more.xAxis },
     yAxis: { axisLabel: label, splitLine: line, nameTextStyle: label, ...more.yAxis },
     graphic: more.graphic ?? [], series: more.series,
@@ -75,18 +80,18 @@ function draw() {
   const all = items();
   const names = all.map((item, index) => `${index + 1} ${short(item)}`);
   const bars = (name, key, shade) => ({ name, type: 'bar', data: all.map(item => marked(item, item[key])), itemStyle: { color: colour(shade) } });
-  charts.delay.setOption(frame({
+  charts.delay.setOption(frame('delay', {
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', name: 'ms' },
     series: [bars('median', 'p50', 'accent'), bars('95 %', 'p95', 'warm'), bars('last', 'max', 'violet')],
   }), true);
-  charts.coverage.setOption(frame({
+  charts.coverage.setOption(frame('coverage', {
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', min: 0, max: 100, name: '%' },
     series: [{ name: 'received by', type: 'bar', itemStyle: { color: colour('good') },
       data: all.map(item => marked(item, item.of ? Math.round(1000 * item.delivered / item.of) / 10 : 0)) }],
   }), true);
   drawTraffic();
   const reasons = Object.entries(store.lost);
-  charts.drops.setOption(frame({
+  charts.drops.setOption(frame('drops', {
     xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: 11, interval: 0, width: 110, lineHeight: 14, overflow: 'break' } },
     yAxis: { type: 'value' },
     graphic: reasons.length ? [] : [{ type: 'text', left: 'center', top: 'middle', style: { text: 'Nothing was lost so far.', fill: colour('dim'), fontSize: 13 } }],
@@ -100,7 +105,7 @@ function drawTraffic() {
   const asked = store.controls.filter(({ ok, timeNs }) => ok && points.length && timeNs >= points[0].timeNs && timeNs <= points.at(-1).timeNs).slice(-12);
   const apart = points.length ? (points.at(-1).timeNs - points[0].timeNs) / 30 : 0;
   const named = ({ timeNs, command }, index) => index && timeNs - asked[index - 1].timeNs < apart ? '' : command.slice(0, 18);
-  charts.traffic.setOption(frame({
+  charts.traffic.setOption(frame('traffic', {
     xAxis: { type: 'value', min: 'dataMin', max: 'dataMax', axisLabel: { color: colour('dim'), formatter: value => value.toFixed(1) + ' s' }, splitLine: { show: false } },
     yAxis: { type: 'value' },
     series: kinds.map((kind, index) => ({
@@ -158,5 +163,8 @@ onChange(what => {
   }
   if (shown) {
     fillTable();
+    // In a saved run nothing follows the last change, which may have come too soon to be drawn.
+    clearTimeout(later);
+    later = setTimeout(() => { draw(); fillTable(); }, 1100);
   }
 });

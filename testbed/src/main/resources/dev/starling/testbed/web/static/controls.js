@@ -2,9 +2,8 @@
 import { store, live, onChange, changed, seconds } from './store.js';
 import { post, isSaved } from './api.js';
 import { element } from './tables.js';
-import { beforehand } from './spread.js';
-import { returnToNow } from './past.js';
-import { goTo } from './timeline.js';
+import { beforehand, goOn } from './spread.js';
+import { goTo, now as returnToNow } from './timeline.js';
 
 const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
@@ -55,7 +54,17 @@ export function press(name) {
     return Promise.resolve();
   }
   const line = COMMANDS[name]();
-  return beforehand(line).then(() => send(line));
+  return sendWatched(line);
+}
+
+/** Sends a command with time slowed for what it sets going; after a refusal there is nothing to watch. */
+export async function sendWatched(line) {
+  await beforehand(line);
+  const answer = await send(line);
+  if (!answer.ok && line.startsWith('publish ')) {
+    goOn();
+  }
+  return answer;
 }
 
 const SIMULATED = new Set(['loss', 'latency', 'pause', 'step', 'speed']);

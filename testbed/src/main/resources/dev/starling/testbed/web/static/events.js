@@ -27,6 +27,7 @@ export class Events {
     this.marks = []; // {timeNs, peer, what, text, item}
     this.links = []; // {timeNs, one, other, up}
     this.took = 60e6; // A message on its way, on the average of the last ones.
+    this.first = null;
     this.next = -1;
     this.longest = 0;
     this.dropped = 0;
@@ -118,6 +119,17 @@ export class Events {
       this.longest = Math.max(this.longest, Math.min(timeNs - this.sent[i], 5e9));
       this.byMessage.delete(message);
     }
+  }
+
+  /** The messages that arrive before a cut and were sent behind it; the cut gives each peer a time between those two. */
+  backwards(crossing, earliestNs, latestNs) {
+    const found = [];
+    for (let i = this.at(earliestNs), end = this.at(latestNs); i < end; i++) {
+      if (this.state[i] === RECEIVED && this.end[i] < crossing(this.to[i]) && this.sent[i] > crossing(this.from[i])) {
+        found.push(i);
+      }
+    }
+    return found;
   }
 
   /** The first message sent at or after a time. */

@@ -1,13 +1,12 @@
 // Lessons on the page of a testbed.
 import { store, onChange } from './store.js';
-import { send, toast } from './controls.js';
+import { sendWatched, toast } from './controls.js';
 import { teach, begun, goesOn } from './lesson.js';
-import { beforehand, seen } from './spread.js';
+import { seen } from './spread.js';
 
 /** What comes of it is told when it was to be seen. */
 async function slowly(line) {
-  await beforehand(line);
-  const answer = await send(line);
+  const answer = await sendWatched(line);
   await seen();
   return answer;
 }

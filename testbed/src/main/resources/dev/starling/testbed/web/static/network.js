@@ -109,6 +109,9 @@ const zoom = d3.zoom().scaleExtent([.02, 12])
   });
 d3.select(moving).call(zoom).on('dblclick.zoom', null);
 
+/** The picture, to be moved over so many milliseconds; at once for those who want less motion. */
+const gliding = ms => ms && !calm.matches ? d3.select(moving).transition().duration(ms) : d3.select(moving);
+
 export function fit(duration = 250) {
   if (!settled.size || !size.w) {
     return;
@@ -119,8 +122,7 @@ export function fit(duration = 250) {
   const [y0, y1] = d3.extent(ys);
   const scale = Math.min(inHall() ? 9 : 4, .9 * Math.min(size.w / (x1 - x0 + 40), size.h / (y1 - y0 + 40)));
   const target = d3.zoomIdentity.translate(size.w / 2, size.h / 2).scale(scale).translate(-(x0 + x1) / 2, -(y0 + y1) / 2);
-  const selection = d3.select(moving);
-  (duration ? selection.transition().duration(duration) : selection).call(zoom.transform, target);
+  gliding(duration).call(zoom.transform, target);
 }
 
 const inHall = () => document.body.classList.contains('hall');
@@ -479,7 +481,7 @@ export function select(number, asB = false) {
 
 moving.addEventListener('keydown', event => {
   const numbers = [...store.peers.keys()].sort((a, b) => a - b);
-  const index = numbers.indexOf(store.a);
+  const index = numbers.indexOf(event.shiftKey ? store.b : store.a);
   const steps = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
   if (event.key in steps && numbers.length) {
     event.preventDefault();
@@ -501,7 +503,7 @@ $('find').addEventListener('input', () => {
     select(found.number);
     const p = at.get(found.number);
     if (p) {
-      d3.select(moving).transition().duration(250).call(zoom.translateTo, p.x, p.y);
+      gliding(250).call(zoom.translateTo, p.x, p.y);
     }
   }
 });

@@ -8,7 +8,8 @@ let anchor = null; // What there was when the log was read last.
 
 /** Reads the log, so that any time up to now can be shown. */
 export async function prepare() {
-  const now = { ...live, peers: new Map(live.peers), links: new Map(live.links), seeds: new Map(live.seeds), items: new Map(live.items), dead: new Map(live.dead), series: [...live.series] };
+  const peers = new Map([...live.peers].map(([number, peer]) => [number, { ...peer }])); // Those of the present go on counting.
+  const now = { ...live, peers, links: new Map(live.links), seeds: new Map(live.seeds), items: new Map(live.items), dead: new Map(live.dead), series: [...live.series] };
   await read();
   if (now.generation === live.generation) {
     anchor = { ...now, degree: degrees(now.links, now.seedLinks) };

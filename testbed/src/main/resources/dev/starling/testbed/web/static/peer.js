@@ -8,15 +8,18 @@ const box = document.getElementById('peer');
 let opened = false;
 let asked = 0;
 let last = 0;
+let stale = false; // Something has changed since it was asked for.
 
 async function show() {
   const number = store.a;
+  stale = false;
   if (store.past || isSaved) {
     asked++;
     before(number);
     return;
   }
   if (store.dead.has(number)) {
+    asked++;
     died(number);
     return;
   }
@@ -89,13 +92,14 @@ function draw(peer) {
 }
 
 onChange(what => {
+  stale ||= what.has('peers') || what.has('nodes');
   if (what.has('inspect')) {
     opened = true;
     show();
   } else if (what.has('all')) {
     opened = false;
     box.hidden = true;
-  } else if (opened && !store.ended && (what.has('peers') || what.has('nodes')) && performance.now() - last > 1000) {
+  } else if (opened && stale && (isSaved || !store.ended) && performance.now() - last > 1000) {
     show();
   }
 });

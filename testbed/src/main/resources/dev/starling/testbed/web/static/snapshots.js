@@ -87,7 +87,7 @@ export function visible(now) {
   }
 }
 onChange((what, messages, obeyed) => {
-  if (shown && (obeyed ?? []).some(([, command]) => command.startsWith('snapshot'))) {
+  if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
     refresh();
   }
 });

@@ -2,7 +2,7 @@
 import { store, live, onChange, seconds, millis, nameOf } from './store.js';
 import { hidden } from './kinds.js';
 import { colour, kindColour } from './colours.js';
-import { SENT, RECEIVED, LOST } from './events.js';
+import { SENT, LOST } from './events.js';
 import { events, read } from './log.js';
 import { hops } from './spread.js';
 import { table, whileOpen } from './tables.js';
@@ -50,10 +50,13 @@ function offerKinds() {
 
 function offerCuts() {
   const select = $('st-cut');
+  const chosen = select.value;
   for (const option of [...select.options].slice(2)) {
     option.remove();
   }
   latest().forEach(snapshot => select.add(new Option('snapshot ' + snapshot.id, 's' + snapshot.id)));
+  select.value = [...select.options].some(option => option.value === chosen) ? chosen : '';
+  dirty = true;
 }
 
 function makeLanes() {
@@ -184,25 +187,18 @@ function drawMessages(context, crossing) {
   const only = events.kinds.indexOf($('st-kind').value);
   const stride = performance.now() < hastyUntil ? Math.max(1, Math.ceil((end - begin) / HASTY)) : 1;
   const heads = (end - begin) / stride < 3000;
-  const red = [];
   const byKind = new Map();
   const lost = [];
-  inconsistent = 0;
-  backwards = 0;
-  drawnCount = 0;
+  // A cut is judged by all messages, whichever are in view.
+  const across = crossing ? events.backwards(crossing, ...d3.extent(lanes, crossing)) : [];
   // A snapshot speaks of payments, which arrive in order, and not of each message.
-  const judged = $('st-cut').value === 'own';
+  const red = new Set($('st-cut').value === 'own' ? across : []);
+  inconsistent = red.size;
+  backwards = across.length;
+  drawnCount = 0;
   for (let i = begin; i < end; i++) {
-    if (!wanted(i, only)) {
+    if (!wanted(i, only) || red.has(i)) {
       continue;
-    }
-    if (crossing && events.state[i] === RECEIVED && events.end[i] < crossing(events.to[i]) && events.sent[i] > crossing(events.from[i])) {
-      if (judged) {
-        red.push(i);
-        inconsistent++;
-        continue;
-      }
-      backwards++;
     }
     if (stride > 1 && i % stride !== 0) {
       continue;
@@ -467,10 +463,11 @@ function nearest(event) {
   let distance = 7;
   const begin = events.at(t0 - events.longest - 1);
   const end = Math.min(events.at(t1), begin + 20_000);
+  const only = events.kinds.indexOf($('st-kind').value);
   for (let i = begin; i < end; i++) {
     const from = laneOf.get(events.from[i]);
     const to = laneOf.get(events.to[i]);
-    if (from === undefined || to === undefined || events.state[i] === SENT) {
+    if (from === undefined || to === undefined || events.state[i] === SENT || !wanted(i, only)) {
       continue;
     }
     const d = segment(event.offsetX, event.offsetY, x(events.sent[i]), y(from), x(events.end[i]), y(to));
@@ -558,7 +555,10 @@ function frame() {
 }
 
 let last = 0;
-onChange(what => {
+onChange((what, messages, obeyed) => {
+  if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
+    loadSnapshots().then(offerCuts, () => {});
+  }
   if (what.has('all')) {
     own = null;
     t0 = Math.max(0, store.timeNs - 2e9);

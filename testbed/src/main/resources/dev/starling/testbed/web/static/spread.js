@@ -77,7 +77,8 @@ export async function seen() {
   }
 }
 
-function goOn() {
+/** Lets time pass as before. */
+export function goOn() {
   if (before !== null) {
     if ([slowed, before].includes(live.clock.speed)) { // Otherwise somebody has chosen another one meanwhile.
       pace(before);

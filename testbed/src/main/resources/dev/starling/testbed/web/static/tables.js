@@ -39,7 +39,9 @@ export function whileOpen(box, make) {
     if (details.open && performance.now() - last > 1000) {
       last = performance.now();
       const top = box.scrollTop;
+      const focused = [...box.querySelectorAll('tr')].indexOf(document.activeElement);
       box.replaceChildren(...[make()].flat());
+      box.querySelectorAll('tr')[focused]?.focus({ preventScroll: true });
       box.scrollTop = top;
     }
   };

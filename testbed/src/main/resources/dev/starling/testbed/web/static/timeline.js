@@ -18,7 +18,8 @@ let wanted = null; // What is to be shown as soon as the log has been read.
 let drawnKey = '';
 let opened = false; // Whether the time that the page's address names has been gone to.
 
-const end = () => known()?.[1] ?? live.timeNs;
+/** Where the line ends: it grows with the run, and stands still while an earlier moment is shown. */
+const end = () => store.past && known() ? known()[1] : live.timeNs;
 
 /** Shows that time; reads the log first, where it has not been read that far. */
 export async function goTo(timeNs) {
@@ -72,7 +73,7 @@ export function now() {
 export function play() {
   if (playing) {
     playing = null;
-    look({ time: (store.timeNs / 1e9).toFixed(6) });
+    remember();
     show();
     return;
   }
@@ -152,7 +153,7 @@ function visit(mark) {
   goTo(mark.timeNs).then(remember);
 }
 
-const remember = () => look({ time: store.past ? (store.timeNs / 1e9).toFixed(6) : null });
+const remember = () => look({ time: store.past ? (store.timeNs / 1e9).toFixed(9) : null });
 
 function drawMarks() {
   const box = $('tl-marks');
@@ -218,7 +219,7 @@ $('tl-now').addEventListener('click', now);
 
 /** The time that the page's address names. */
 export function open() {
-  const time = Number(looked.time) * 1e9;
+  const time = Math.round(Number(looked.time) * 1e9);
   opened = true;
   if (looked.time && time >= live.sinceNs && time <= live.timeNs) {
     goTo(time);

@@ -183,7 +183,7 @@ onChange((what, messages, obeyed) => {
   if (shown && what.has('message') && store.message !== null && store.message !== chosen) {
     open(store.message);
   }
-  if (shown && (obeyed ?? []).some(([, command]) => command.startsWith('publish'))) {
+  if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('publish')))) {
     refresh();
   }
 });
