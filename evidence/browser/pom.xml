@@ -10,6 +10,8 @@
   <artifactId>starling-evidence-browser</artifactId>
   <properties>
     <surefire.args>-Xmx8g --enable-native-access=ALL-UNNAMED</surefire.args>
+    <!-- A process for each class: together they take longer than one process may. -->
+    <reuseForks>false</reuseForks>
   </properties>
   <dependencies>
     <dependency>

@@ -19,16 +19,14 @@ import org.junit.jupiter.api.Test;
 
 /** What the views show is what was observed: the diagram's arrows, a message's tree, snapshots, charts, a peer's panel. */
 final class ViewsTest {
-    private static final int STEPS = 20;
-
-    private static Page open(Chromium chromium, Testbed testbed) {
+    static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.navigate(testbed.page().url());
         page.waitForFunction("() => starling.network().nodes.length > 3");
         return page;
     }
 
-    private static void obey(Testbed testbed, String command) {
+    static void obey(Testbed testbed, String command) {
         assertThat(testbed.live().submit(command).join().ok()).as(command).isTrue();
     }
 
@@ -110,31 +108,6 @@ final class ViewsTest {
                 page.evaluate("() => new Promise(done => requestAnimationFrame(done))");
                 Chromium.sees(page, "#st-status", "inconsistent: " + red + " red");
             }
-            assertThat(chromium.complaints()).isEmpty();
-        }
-    }
-
-    @Test
-    void zooming_and_panning_over_a_hundred_thousand_messages_stays_fluent() {
-        try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.simulated(100, "random:4", 2)) {
-            Page page = open(chromium, testbed);
-            obey(testbed, "speed max");
-            while (testbed.live().log().count() < 230_000) {
-                page.waitForTimeout(200);
-            }
-            obey(testbed, "pause");
-            page.click("#tab-spacetime");
-            page.waitForFunction("() => starling.spacetime().messages > 80000");
-            page.waitForTimeout(1500);
-            page.click("#st-fit");
-            page.mouse().move(600, 500);
-            double msPerStep = msPerStep(page, 120);
-            System.out.printf(
-                    "space-time: %s messages, %.0f ms a step of zoom, software rendering%n",
-                    page.evaluate("() => starling.spacetime().messages"), msPerStep);
-            assertThat(msPerStep).isLessThan(400);
-            Chromium.screenshot(page, "view-spacetime-100000");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -275,81 +248,5 @@ final class ViewsTest {
                     "() => [...starling.store.items.values()].reduce((sum, item) => sum + item.delivered, 0)");
         }
         assertThat(shown.intValue()).isEqualTo(delivered).isPositive();
-    }
-
-    @Test
-    void ten_thousand_peers_are_usable_and_a_thousand_smooth() {
-        try (Chromium chromium = Chromium.start()) {
-            for (int peers : new int[] {1000, 10_000}) {
-                Page page = chromium.page(1440, 900, ColorScheme.DARK);
-                try (Testbed testbed = Testbed.simulated(20, "ring", 2)) {
-                    page.navigate(testbed.page().url());
-                    page.waitForFunction("() => starling.network().nodes.length > 3");
-                    obey(testbed, "pause");
-                    page.waitForTimeout(600);
-                    crowd(page, peers);
-                    page.waitForFunction("n => starling.network().nodes.length >= n", peers);
-                    page.waitForTimeout(6000);
-                    page.mouse().move(500, 500);
-                    double ms = msPerStep(page, 60);
-                    System.out.printf(
-                            "network: %d peers, %.0f ms a step of zoom, %.0f frames a second meanwhile, software rendering%n",
-                            peers, ms, framesPerSecond(page));
-                    assertThat(ms).isLessThan(peers == 1000 ? 120 : 1200);
-                    Chromium.screenshot(page, "view-network-" + peers);
-                    page.context().close();
-                }
-            }
-            assertThat(chromium.complaints()).isEmpty();
-        }
-    }
-
-    /** As the feed would tell of so many peers with three links each. */
-    private static void crowd(Page page, int peers) {
-        page.evaluate("""
-                async n => {
-                  const { store, take } = await import('/store.js');
-                  const peers = [], links = [];
-                  for (let i = 0; i < n; i++) {
-                    peers.push([i, i.toString(16).padStart(16, '0'), `11.0.${i >> 8}.${i & 255}:9000`, i % 5 ? 'easy' : 'unrestricted', 6, 1, 1]);
-                    for (let k = 0; k < 3; k++) {
-                      const other = (i * 7919 + k * 104729 + 17) % n;
-                      if (other !== i) links.push(i < other ? [i, other] : [other, i]);
-                    }
-                  }
-                  take({ ...structuredClone({ run: { ...store.run, topology: 'random:3', peers: n } }), type: 'all', generation: store.generation,
-                    forms: store.forms, timeNs: store.timeNs, clock: { ...store.clock }, missed: 0, next: 0, sinceNs: 0, peers, links, cut: [], drops: {}, summary: store.summary });
-                }""", peers);
-    }
-
-    /** While the view moves in every frame. */
-    private static double framesPerSecond(Page page) {
-        return ((Number) page.evaluate("""
-                () => new Promise(done => {
-                  const canvas = document.getElementById('net-moving'), box = canvas.getBoundingClientRect(), began = performance.now();
-                  let frames = 0;
-                  const frame = () => {
-                    canvas.dispatchEvent(new WheelEvent('wheel', { deltaY: ++frames % 20 < 10 ? 40 : -40, clientX: box.x + 400, clientY: box.y + 300, cancelable: true }));
-                    performance.now() - began < 3000 ? requestAnimationFrame(frame) : done(frames / 3);
-                  };
-                  requestAnimationFrame(frame);
-                })""")).doubleValue();
-    }
-
-    /**
-     * How long a step of zoom takes until it is drawn, in milliseconds: the least of three rounds' means, as others may use
-     * the machine as well.
-     */
-    private static double msPerStep(Page page, double wheel) {
-        double least = Double.MAX_VALUE;
-        for (int round = 0; round < 3; round++) {
-            long began = System.nanoTime();
-            for (int i = 0; i < STEPS; i++) {
-                page.mouse().wheel(0, i < STEPS / 2 ? -wheel : wheel);
-                page.evaluate("() => new Promise(done => requestAnimationFrame(done))");
-            }
-            least = Math.min(least, (System.nanoTime() - began) / 1e6 / STEPS);
-        }
-        return least;
     }
 }
