@@ -36,7 +36,10 @@ final class MappedCallers implements HostProtocol {
     public void identified(HostConnection connection, Identified said) {
         if (connection.outbound()
                 || connection.relayed()
-                || said.message().observedAddress().filter(mapped.get()::contains).isEmpty()) {
+                || said.message()
+                        .observedAddress()
+                        .filter(mapped.get()::contains)
+                        .isEmpty()) {
             return;
         }
         paths.mapped(connection.remote());

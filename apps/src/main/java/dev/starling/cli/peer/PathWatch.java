@@ -74,7 +74,10 @@ final class PathWatch {
             return "";
         }
         return since == null
-                ? " by way of a relay" + Paths.whyRelayed(session.peer(), first).map(why -> "\nno direct way: " + why).orElse("")
+                ? " by way of a relay"
+                        + Paths.whyRelayed(session.peer(), first)
+                                .map(why -> "\nno direct way: " + why)
+                                .orElse("")
                 : String.format(
                         Locale.ROOT,
                         " by way of a relay, directly after %.1f ms (%s)",

@@ -67,7 +67,9 @@ final class NatMixSimulation extends Simulation {
                 seed,
                 mix.connected(),
                 mix.pairs(),
-                mix.connectedAfter().map(after -> " within " + after.toSeconds() + " s").orElse(""),
+                mix.connectedAfter()
+                        .map(after -> " within " + after.toSeconds() + " s")
+                        .orElse(""),
                 100.0 * mix.direct() / mix.pairs());
     }
 }

@@ -181,10 +181,11 @@ class HostCommandsTest {
                 .containsEntry("recordVerified", true);
         assertThat((String) line.get("agent")).startsWith("starling/");
         assertThat((List<?>) line.get("protocols"))
-                .hasToString("[/echo/1.0.0, /ipfs/id/1.0.0, /ipfs/id/push/1.0.0, /ipfs/kad/1.0.0, /ipfs/lan/kad/1.0.0,"
-                        + " /ipfs/ping/1.0.0, /libp2p/autonat/1.0.0,"
-                        + " /libp2p/autonat/2/dial-back, /libp2p/autonat/2/dial-request, /libp2p/circuit/relay/0.2.0/stop,"
-                        + " /libp2p/dcutr, /perf/1.0.0, /starling/mapped/1.0.0, /starling/path/1.0.0, /starling/pulse/1.0.0]");
+                .hasToString(
+                        "[/echo/1.0.0, /ipfs/id/1.0.0, /ipfs/id/push/1.0.0, /ipfs/kad/1.0.0, /ipfs/lan/kad/1.0.0,"
+                                + " /ipfs/ping/1.0.0, /libp2p/autonat/1.0.0,"
+                                + " /libp2p/autonat/2/dial-back, /libp2p/autonat/2/dial-request, /libp2p/circuit/relay/0.2.0/stop,"
+                                + " /libp2p/dcutr, /perf/1.0.0, /starling/mapped/1.0.0, /starling/path/1.0.0, /starling/pulse/1.0.0]");
         assertThat((List<?>) line.get("addrs")).hasSize(2);
         assertThat((String) line.get("observedAddr")).startsWith("/ip4/127.0.0.1/tcp/");
         assertThat(Cli.run("identify", at(transport)).lines())
