@@ -29,10 +29,13 @@ final class Engine {
     Engine(byte[] passed) {
         module = Parser.parse(passed);
         compiled = MachineFactoryCompiler.builder(module)
-                .withInterpreterFallback(InterpreterFallback.FAIL)
+                // For a function that is too long for Java: Go has such ones, which fill tables once.
+                .withInterpreterFallback(InterpreterFallback.SILENT)
                 .compile();
         fuel = global(Gate.FUEL);
         depth = global(Gate.DEPTH);
+        // Data that lies outside its memory or table shows only here.
+        instance(new SystemCalls(new byte[0], 0, fuel));
     }
 
     private int global(String name) {
@@ -45,9 +48,8 @@ final class Engine {
         throw new IllegalStateException("the gate has written no " + name);
     }
 
-    Outcome run(byte[] input, long fuelMax, int outputMax) {
-        SystemCalls calls = new SystemCalls(input, outputMax, fuel);
-        Instance instance = Instance.builder(module)
+    private Instance instance(SystemCalls calls) {
+        return Instance.builder(module)
                 .withMachineFactory(compiled)
                 .withMemoryFactory(OneMemory::new)
                 .withImportValues(ImportValues.builder()
@@ -55,6 +57,11 @@ final class Engine {
                         .build())
                 .withStart(false)
                 .build();
+    }
+
+    Outcome run(byte[] input, long fuelMax, int outputMax) {
+        SystemCalls calls = new SystemCalls(input, outputMax, fuel);
+        Instance instance = instance(calls);
         instance.global(fuel).setValue(fuelMax);
         Kind kind = Kind.ENDED;
         int code = 0;

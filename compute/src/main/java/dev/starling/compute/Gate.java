@@ -30,7 +30,9 @@ final class Gate {
     private static final int TYPES_MAX = 10_000;
     private static final int FUNCTIONS_MAX = 20_000;
     private static final int GLOBALS_MAX = 10_000;
-    private static final int SEGMENTS_MAX = 50_000;
+    /** As in browsers; the linker of Go makes up to so many. */
+    private static final int SEGMENTS_MAX = 100_000;
+
     private static final int ENTRIES_MAX = 100_000;
     private static final int VALUES_MAX = 100;
     private static final int FUNCTION = 0x60;

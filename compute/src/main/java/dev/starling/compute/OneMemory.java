@@ -13,7 +13,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** A program's memory as one array, which the compiler can look through. The array itself refuses what lies outside. */
+/** A program's memory as one array, which the compiler can look through. The array may be longer than the memory. */
 @SuppressWarnings("removal") // What is for threads has to be there, until it is gone.
 final class OneMemory implements Memory {
     private static final VarHandle INT = view(int[].class);
@@ -26,12 +26,14 @@ final class OneMemory implements Memory {
     private final int first;
     private final int last;
     private byte[] bytes;
+    private int size;
     private DataSegment[] data = {};
 
     OneMemory(MemoryLimits limits) {
         first = limits.initialPages();
         last = limits.maximumPages();
-        bytes = new byte[first * PAGE_SIZE];
+        size = first * PAGE_SIZE;
+        bytes = new byte[size];
     }
 
     private static VarHandle view(Class<?> array) {
@@ -42,15 +44,23 @@ final class OneMemory implements Memory {
         return new WasmRuntimeException("out of bounds memory access");
     }
 
-    private static void check(byte[] all, int from, int length) {
-        if (from < 0 || length < 0 || from > all.length - length) {
+    private static void check(int all, int from, int length) {
+        if (from < 0 || length < 0 || from > all - length) {
             throw outside();
         }
     }
 
+    /** An address that does not reach past the end; the array itself refuses a negative one. */
+    private int inside(int at, int length) {
+        if (at > size - length) {
+            throw outside();
+        }
+        return at;
+    }
+
     @Override
     public int pages() {
-        return bytes.length / PAGE_SIZE;
+        return size / PAGE_SIZE;
     }
 
     @Override
@@ -59,8 +69,10 @@ final class OneMemory implements Memory {
         if (pages < 0 || pages > last - before) {
             return -1;
         }
-        if (pages > 0) {
-            bytes = Arrays.copyOf(bytes, (before + pages) * PAGE_SIZE);
+        size = (before + pages) * PAGE_SIZE;
+        if (size > bytes.length) {
+            // C and Rust ask for one page after another: copying all each time would take minutes.
+            bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, size, last * PAGE_SIZE));
         }
         return before;
     }
@@ -127,27 +139,27 @@ final class OneMemory implements Memory {
 
     @Override
     public void write(int to, byte[] source, int from, int length) {
-        check(source, from, length);
-        check(bytes, to, length);
+        check(source.length, from, length);
+        check(size, to, length);
         System.arraycopy(source, from, bytes, to, length);
     }
 
     @Override
     public byte[] readBytes(int from, int length) {
-        check(bytes, from, length);
+        check(size, from, length);
         return Arrays.copyOfRange(bytes, from, from + length);
     }
 
     @Override
     public void fill(byte value, int from, int to) {
-        check(bytes, from, to - from);
+        check(size, from, to - from);
         Arrays.fill(bytes, from, to, value);
     }
 
     @Override
     public void copy(int to, int from, int length) {
-        check(bytes, from, length);
-        check(bytes, to, length);
+        check(size, from, length);
+        check(size, to, length);
         System.arraycopy(bytes, from, bytes, to, length);
     }
 
@@ -159,7 +171,7 @@ final class OneMemory implements Memory {
     @Override
     public byte read(int at) {
         try {
-            return bytes[at];
+            return bytes[inside(at, 1)];
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -168,7 +180,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeByte(int at, byte value) {
         try {
-            bytes[at] = value;
+            bytes[inside(at, 1)] = value;
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -177,7 +189,7 @@ final class OneMemory implements Memory {
     @Override
     public int readInt(int at) {
         try {
-            return (int) INT.get(bytes, at);
+            return (int) INT.get(bytes, inside(at, Integer.BYTES));
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -186,7 +198,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeI32(int at, int value) {
         try {
-            INT.set(bytes, at, value);
+            INT.set(bytes, inside(at, Integer.BYTES), value);
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -195,7 +207,7 @@ final class OneMemory implements Memory {
     @Override
     public long readLong(int at) {
         try {
-            return (long) LONG.get(bytes, at);
+            return (long) LONG.get(bytes, inside(at, Long.BYTES));
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -204,7 +216,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeLong(int at, long value) {
         try {
-            LONG.set(bytes, at, value);
+            LONG.set(bytes, inside(at, Long.BYTES), value);
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -213,7 +225,7 @@ final class OneMemory implements Memory {
     @Override
     public short readShort(int at) {
         try {
-            return (short) SHORT.get(bytes, at);
+            return (short) SHORT.get(bytes, inside(at, Short.BYTES));
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -227,7 +239,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeShort(int at, short value) {
         try {
-            SHORT.set(bytes, at, value);
+            SHORT.set(bytes, inside(at, Short.BYTES), value);
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -236,7 +248,7 @@ final class OneMemory implements Memory {
     @Override
     public float readFloat(int at) {
         try {
-            return (float) FLOAT.get(bytes, at);
+            return (float) FLOAT.get(bytes, inside(at, Float.BYTES));
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -250,7 +262,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeF32(int at, float value) {
         try {
-            FLOAT.set(bytes, at, value);
+            FLOAT.set(bytes, inside(at, Float.BYTES), value);
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -259,7 +271,7 @@ final class OneMemory implements Memory {
     @Override
     public double readDouble(int at) {
         try {
-            return (double) DOUBLE.get(bytes, at);
+            return (double) DOUBLE.get(bytes, inside(at, Double.BYTES));
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }
@@ -273,7 +285,7 @@ final class OneMemory implements Memory {
     @Override
     public void writeF64(int at, double value) {
         try {
-            DOUBLE.set(bytes, at, value);
+            DOUBLE.set(bytes, inside(at, Double.BYTES), value);
         } catch (IndexOutOfBoundsException e) {
             throw outside();
         }

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program can ask of the system, which is the same on each machine: an input, an output, a clock that stands still, random numbers that follow from the
+ * What a program can ask of the system, which is the same on each machine: an input, an output, a clock that only sleeping moves, random numbers that follow from the
  * input. All else is answered with "not supported".
  */
 final class SystemCalls {
@@ -42,18 +42,16 @@ final class SystemCalls {
     }
 
     private static final int DONE = 0;
-    private static final int BAD_FILE = 8;
+    static final int BAD_FILE = 8;
+    private static final int INVALID = 28;
     private static final int NOT_SUPPORTED = 52;
     private static final int NO_SEEK = 70;
     private static final int STDIN = 0;
     private static final int STDOUT = 1;
     private static final int STDERR = 2;
-    /** What is a character device, as terminals are. */
-    private static final byte DEVICE = 2;
 
     private static final int FDSTAT_BYTES = 24;
-    /** 2000-01-01. */
-    private static final long NOW_NS = 946_684_800_000_000_000L;
+    private static final int FILESTAT_BYTES = 64;
 
     private static final String PROGRAM = "program";
     private static final int CALL_FUEL = 100;
@@ -63,6 +61,7 @@ final class SystemCalls {
     private final byte[] input;
     private final int outputMax;
     private final int fuel;
+    private final ProgramClock clock = new ProgramClock();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
     /** From which random numbers follow. */
@@ -137,9 +136,11 @@ final class SystemCalls {
         return switch (name) {
             case "fd_read" -> read(instance, memory, a);
             case "fd_write" -> write(instance, memory, a);
-            case "fd_close" -> i32(a, 0) <= STDERR ? DONE : BAD_FILE;
-            case "fd_seek", "fd_tell" -> i32(a, 0) <= STDERR ? NO_SEEK : BAD_FILE;
+            case "fd_close" -> isOpen(i32(a, 0)) ? DONE : BAD_FILE;
+            case "fd_seek", "fd_tell" -> isOpen(i32(a, 0)) ? NO_SEEK : BAD_FILE;
             case "fd_fdstat_get" -> status(memory, i32(a, 0), i32(a, 1));
+            case "fd_filestat_get" -> pipe(memory, i32(a, 0), i32(a, 1), FILESTAT_BYTES);
+            case "poll_oneoff" -> poll(instance, memory, a);
             case "fd_prestat_get", "fd_prestat_dir_name" -> BAD_FILE;
             case "args_sizes_get" -> sizes(memory, a, 1, PROGRAM.length() + 1);
             case "args_get" -> {
@@ -150,7 +151,7 @@ final class SystemCalls {
             case "environ_sizes_get" -> sizes(memory, a, 0, 0);
             case "environ_get", "sched_yield" -> DONE;
             case "clock_time_get" -> {
-                memory.writeLong(i32(a, 2), NOW_NS);
+                memory.writeLong(i32(a, 2), clock.nowNs());
                 yield DONE;
             }
             case "clock_res_get" -> {
@@ -169,12 +170,33 @@ final class SystemCalls {
         return DONE;
     }
 
-    private static int status(Memory memory, int file, int to) {
-        if (file < STDIN || file > STDERR) {
+    static boolean isOpen(int file) {
+        return file >= STDIN && file <= STDERR;
+    }
+
+    private int poll(Instance instance, Memory memory, long[] a) {
+        int count = i32(a, 2);
+        if (count < 1 || count > VECTORS_MAX) {
+            return INVALID;
+        }
+        take(instance, (long) count * CALL_FUEL);
+        memory.writeI32(i32(a, 3), clock.poll(memory, i32(a, 0), i32(a, 1), count));
+        return DONE;
+    }
+
+    /** Describes a file of unknown type, as pipes are: programs would take a device for a terminal, and write prompts and colours. */
+    private static int pipe(Memory memory, int file, int to, int bytes) {
+        if (!isOpen(file)) {
             return BAD_FILE;
         }
-        memory.fill((byte) 0, to, to + FDSTAT_BYTES);
-        memory.writeByte(to, DEVICE);
+        memory.fill((byte) 0, to, to + bytes);
+        return DONE;
+    }
+
+    private static int status(Memory memory, int file, int to) {
+        if (pipe(memory, file, to, FDSTAT_BYTES) != DONE) {
+            return BAD_FILE;
+        }
         // Reading for the input, writing for the others.
         memory.writeLong(to + Long.BYTES, file == STDIN ? 1L << 1 : 1L << 6);
         return DONE;

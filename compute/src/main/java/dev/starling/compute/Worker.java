@@ -22,9 +22,14 @@ public final class Worker implements AutoCloseable {
     /** What the JVM needs beside the program's memory. */
     private static final long HEAP_BYTES = 96L << 20;
 
+    /** Chicory keeps some 30 bytes for each byte of a program, and needs more while it compiles. */
+    private static final long HEAP_FOR_EACH_BYTE = 64;
+
+    private static final long CODE_HEAP_MAX = 1L << 30;
+
     private static final long YOUNG_BYTES = 32L << 20;
     /** What passes the gate is ready much sooner, also on a slow and busy computer. */
-    private static final Duration READY = Duration.ofMinutes(2);
+    private static final Duration READY = Duration.ofMinutes(5);
 
     private static final int REFUSAL_MAX = 3_000;
     private static final int SAID_MAX = 1 << 20;
@@ -203,6 +208,7 @@ public final class Worker implements AutoCloseable {
     private Process start() throws IOException {
         // A memory that grows is there twice for a moment, a result up to four times.
         long heap = HEAP_BYTES + 2 * limits.memoryBytes() + 4L * limits.outputBytes();
+        heap += Math.min(CODE_HEAP_MAX, HEAP_FOR_EACH_BYTE * program.length);
         // Whoever sits at the computer comes first.
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
         command.addAll(List.of(
@@ -216,6 +222,10 @@ public final class Worker implements AutoCloseable {
                 "-XX:+ExitOnOutOfMemoryError",
                 // Its last words are no answer.
                 "-XX:+DisplayVMOutputToStderr",
+                // Nor are its warnings, which go to stdout by another way.
+                "-Xlog:disable",
+                // A JVM that is killed would leave a file behind.
+                "-XX:-UsePerfData",
                 // Programs have long functions, which would never be compiled.
                 "-XX:-DontCompileHugeMethods"));
         String modules = System.getProperty("jdk.module.path", "");

@@ -6,6 +6,7 @@ import static dev.starling.compute.Modules.part;
 import static dev.starling.compute.Modules.program;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.dylibso.chicory.wasm.types.MemoryLimits;
 import dev.starling.compute.Outcome.Kind;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
@@ -229,5 +230,45 @@ class EngineTest {
         assertThat(run(new Modules().main(bytes(0), more).table(table).toBytes())
                         .kind())
                 .isEqualTo(Kind.OUT_OF_FUEL);
+    }
+
+    @Test
+    void room_for_later_growth_is_not_memory_yet() {
+        int[] threePages = {I32, 1, 0x40, 0, DROP, I32, 1, 0x40, 0, DROP};
+        // The last four bytes, then one byte further.
+        assertThat(run(program(then(threePages, I32, 0, 0x28, 2, 0xfc, 0xff, 11, DROP)))
+                        .kind())
+                .isEqualTo(Kind.ENDED);
+        assertThat(run(program(then(threePages, I32, 1, 0x28, 2, 0xfc, 0xff, 11, DROP)))
+                        .kind())
+                .isEqualTo(Kind.FAULT);
+    }
+
+    @Test
+    void input_and_output_can_be_waited_for_and_looked_at_and_are_no_terminals() {
+        for (String name : new String[] {"poll_oneoff", "fd_filestat_get", "fd_fdstat_get"}) {
+            // Has a fault unless the answer and the first byte that was written are 0.
+            int[] ask = {I32, 0, I32, 56, I32, 1, I32, 48, CALL, 0, I32, 56, 0x2d, 0, 0, 0x72, 0x04, NONE, 0, END};
+            assertThat(run(new Modules().imports(name).main(bytes(0), ask).toBytes())
+                            .kind())
+                    .as(name)
+                    .isEqualTo(Kind.ENDED);
+        }
+    }
+
+    @Test
+    void sleeping_moves_the_clock_to_the_first_alarm() {
+        ProgramClock clock = new ProgramClock();
+        long before = clock.nowNs();
+        OneMemory memory = new OneMemory(new MemoryLimits(1, 1));
+        // One in 900 ns, and one with the mark 7 at a fixed time.
+        memory.writeLong(24, 900);
+        memory.writeLong(48, 7);
+        memory.writeLong(48 + 24, before + 500);
+        memory.writeByte(48 + 40, (byte) 1);
+        assertThat(clock.poll(memory, 0, 200, 2)).isOne();
+        assertThat(memory.readLong(200)).isEqualTo(7);
+        assertThat(clock.poll(memory, 0, 200, 1)).isOne();
+        assertThat(clock.nowNs() - before).isEqualTo(1_400);
     }
 }

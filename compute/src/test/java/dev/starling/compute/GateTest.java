@@ -135,4 +135,10 @@ class GateTest {
         byte[] program = Modules.program(0x03, 0x40, NOP, 0x0b);
         assertThat(Gate.pass(program, PAGES)).isEqualTo(Gate.pass(program, PAGES));
     }
+
+    @Test
+    void as_many_pieces_of_data_as_go_makes_pass() {
+        byte[] data = joined(number(100_000), many(100_000, 1, 0));
+        assertThat(Gate.pass(with().data(data).toBytes(), PAGES)).endsWith(data);
+    }
 }

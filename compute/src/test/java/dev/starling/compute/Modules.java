@@ -17,6 +17,7 @@ final class Modules {
     private byte[] start;
     private byte[] functions = bytes(1, 0);
     private byte[] code;
+    private String imported = "fd_write";
 
     static byte[] bytes(int... values) {
         byte[] all = new byte[values.length];
@@ -59,6 +60,12 @@ final class Modules {
         return this;
     }
 
+    /** Function 0 is this one of WASI, with four parameters. */
+    Modules imports(String name) {
+        imported = name;
+        return this;
+    }
+
     Modules types(byte[] all) {
         types = all;
         return this;
@@ -98,7 +105,7 @@ final class Modules {
 
     byte[] toBytes() {
         byte[] wasi = text("wasi_snapshot_preview1");
-        byte[] imports = joined(number(1), wasi, text("fd_write"), bytes(0, 2));
+        byte[] imports = joined(number(1), wasi, text(imported), bytes(0, 2));
         // The imported function is number 0.
         byte[] exports = joined(number(1), text("_start"), bytes(0, 1));
         return joined(

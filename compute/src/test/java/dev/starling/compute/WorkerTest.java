@@ -132,7 +132,7 @@ class WorkerTest {
     }
 
     @Test
-    void a_function_that_java_cannot_have_is_refused_since_it_would_be_a_hundred_times_slower() {
+    void a_function_that_java_cannot_have_is_interpreted_and_takes_its_fuel() {
         byte[] nothing = new byte[200_000];
         // i32.const 0, drop
         for (int i = 0; i < nothing.length - 2; i += 3) {
@@ -141,6 +141,19 @@ class WorkerTest {
         }
         Arrays.fill(nothing, nothing.length - 2, nothing.length, (byte) 0x01);
         try (Worker worker = Worker.of(many(1, joined(bytes(0), nothing, bytes(0x0b))), ENDLESS)) {
+            Outcome slow = worker.run(new byte[0]);
+            assertThat(slow.isDone()).as(slow.said()).isTrue();
+            assertThat(slow.fuel()).isEqualTo(2 * 66_666 + 3);
+        }
+    }
+
+    @Test
+    void a_program_whose_data_lies_outside_its_memory_is_refused() {
+        byte[] outside = new Modules()
+                .main(bytes(0))
+                .data(bytes(1, 0, 0x41, 0x80, 0x80, 4, 0x0b, 1, 7))
+                .toBytes();
+        try (Worker worker = Worker.of(outside, ENDLESS)) {
             Outcome refused = worker.run(new byte[0]);
             assertThat(refused.kind()).as(refused.said()).isEqualTo(Kind.REFUSED);
             assertThat(worker.run(new byte[0]).said()).as("the same reason").isEqualTo(refused.said());
