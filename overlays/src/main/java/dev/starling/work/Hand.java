@@ -7,10 +7,16 @@ import java.util.List;
 final class Hand {
     final int number;
     final boolean own;
-    final long place;
     final List<LentUnit> leases = new ArrayList<>();
     /** Those it has given an answer to. */
     final List<Unit> answered = new ArrayList<>();
+
+    /** Not known of those from before a restart until they are back. */
+    long place;
+    /** Units given back without a result since its last answer. */
+    int failures;
+    /** It gets nothing before this time, once it has too many failures. */
+    long restsUntilNs;
 
     /** How many it would hold. */
     int room;

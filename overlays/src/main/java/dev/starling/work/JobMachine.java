@@ -154,7 +154,11 @@ public final class JobMachine
     }
 
     private boolean decides() {
-        return supply.disputes() < DISPUTES_MAX && own.stream().anyMatch(hand -> hand.room > 0 && !hand.out);
+        return supply.disputes() < DISPUTES_MAX && computesItself();
+    }
+
+    private boolean computesItself() {
+        return own.stream().anyMatch(hand -> hand.room > 0 && !hand.out);
     }
 
     @Override
@@ -170,6 +174,7 @@ public final class JobMachine
                 Hand hand = hand(in.from());
                 if (hand != null) {
                     hand.heardNs = env.nowNs();
+                    hand.place = workers.place(hand.number);
                     received(hand, in.message(), env);
                     lend(hand, env);
                 }
@@ -296,7 +301,7 @@ public final class JobMachine
             }
         }
         for (int number : held) {
-            if (isUnit(number) && mayGoOn(hand, unit(number), env.nowNs())) {
+            if (isUnit(number) && claim(hand, unit(number), env.nowNs())) {
                 give(hand, unit(number), env.nowNs());
             } else {
                 env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Drop(number)));
@@ -305,36 +310,36 @@ public final class JobMachine
     }
 
     /** Who was silent for too long, or whose submitter was away, keeps what he has. Nobody else chooses a unit. */
-    private boolean mayGoOn(Hand hand, Unit unit, long nowNs) {
-        if (hand.out || unit.isOver() || unit.leases.stream().anyMatch(lease -> lease.hand == hand)) {
+    private boolean claim(Hand hand, Unit unit, long nowNs) {
+        if (hand.out || unit.isOver() || unit.involves(hand)) {
             return false;
         }
         if (unit.late.contains(hand)) {
             return true;
         }
-        return recalled
-                && nowNs < claimsUntilNs
-                && !unit.involves(hand)
-                && unit.leases.isEmpty()
-                && unit.votes.isEmpty();
+        if (!recalled || nowNs >= claimsUntilNs || !unit.leases.isEmpty() || !unit.votes.isEmpty()) {
+            return false;
+        }
+        // Only the worker says that it had this unit, so no spot check was drawn for it.
+        unit.needed = Math.max(unit.needed, rules.copies());
+        return true;
     }
 
     private void result(Hand hand, Unit unit, Answer answer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         LentUnit lease = leaseOf(hand, unit);
-        boolean asked = lease != null || unit.late.remove(hand) || mayGoOn(hand, unit, env.nowNs());
+        boolean asked =
+                lease != null || (unit.late.remove(hand) && !unit.involves(hand)) || claim(hand, unit, env.nowNs());
         if (lease != null) {
             long tookNs = env.nowNs() - lease.sinceNs;
             meanNs = meanNs == 0 ? tookNs : (7 * meanNs + tookNs) / 8;
             end(lease);
         }
-        if (asked && !hand.out) {
+        if (asked && !hand.out && !unit.givenUp && !finished) {
+            hand.failures = 0;
             computations++;
             referee.vote(unit, hand, answer, tell(env));
             if (unit.isOver()) {
-                for (LentUnit other : List.copyOf(unit.leases)) {
-                    end(other);
-                    env.out(new OverlayOutput.Send<>(other.hand.number, new WorkMessage.Drop(unit.number)));
-                }
+                takeBack(unit, env);
             }
         }
         env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Thanks(unit.number, hand.credit)));
@@ -348,11 +353,19 @@ public final class JobMachine
                 // No more than it has, until it says that there is room again.
                 hand.room = Math.min(hand.room, hand.leases.size());
             } else {
+                hand.failures++;
+                hand.restsUntilNs = env.nowNs() + rules.silence().toNanos();
                 inVain(unit, hand, env);
             }
         }
         if (why == Why.REFUSED) {
             hand.out = true;
+            if (hand.own) {
+                // All have the same engine: nobody will run the program.
+                for (int number = 0; number < units.length; number++) {
+                    giveUp(unit(number), env);
+                }
+            }
         }
         env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Thanks(unit.number, hand.credit)));
     }
@@ -370,17 +383,33 @@ public final class JobMachine
             supply.changed(unit);
             return;
         }
-        if (unit.ownFailed || !decides()) {
-            unit.givenUp = true;
-            left--;
-            env.out(new OverlayOutput.Notify<>(new WorkEvent.GivenUp(unit.number)));
+        if (unit.ownFailed || !computesItself()) {
+            giveUp(unit, env);
         } else {
             unit.disputed = true;
         }
         supply.changed(unit);
     }
 
+    private void giveUp(Unit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        if (!unit.isOver()) {
+            unit.givenUp = true;
+            unit.disputed = false;
+            left--;
+            takeBack(unit, env);
+            supply.changed(unit);
+            env.out(new OverlayOutput.Notify<>(new WorkEvent.GivenUp(unit.number)));
+        }
+    }
+
     // ---- leases
+
+    private void takeBack(Unit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        for (LentUnit lease : List.copyOf(unit.leases)) {
+            end(lease);
+            env.out(new OverlayOutput.Send<>(lease.hand.number, new WorkMessage.Drop(unit.number)));
+        }
+    }
 
     private static @Nullable LentUnit leaseOf(Hand hand, Unit unit) {
         for (LentUnit lease : unit.leases) {
@@ -393,6 +422,7 @@ public final class JobMachine
 
     private void give(Hand hand, Unit unit, long nowNs) {
         LentUnit lease = new LentUnit(unit, hand, nowNs, nowNs + rules.silence().toNanos(), leases++);
+        unit.late.remove(hand);
         unit.leases.add(lease);
         hand.leases.add(lease);
         expiry.add(lease);
@@ -428,13 +458,16 @@ public final class JobMachine
             // Nothing more for it until it says that it is here.
             lease.hand.room = 0;
             idle.remove(lease.hand);
-            inVain(lease.unit, lease.hand, env);
+            // The submitter's own computer is silent only when it was asleep, which says nothing about the unit.
+            if (!lease.hand.own) {
+                inVain(lease.unit, lease.hand, env);
+            }
         }
     }
 
     private void lend(Hand hand, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         idle.remove(hand);
-        while (hand.hasRoom() && !finished) {
+        while (hand.hasRoom() && !finished && !rests(hand, env.nowNs())) {
             Unit unit = supply.draw(hand, referee.isWary(), env.random());
             if (unit == null) {
                 unit = longestOut(hand, env.nowNs());
@@ -447,6 +480,11 @@ public final class JobMachine
             give(hand, unit, env.nowNs());
             env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Lease(unit.number)));
         }
+    }
+
+    /** A broken computer fails much faster than others compute, and would use up the tries of every unit. */
+    private boolean rests(Hand hand, long nowNs) {
+        return !hand.own && hand.failures >= 2L * rules.tries() && nowNs < hand.restsUntilNs;
     }
 
     private void lendToIdle(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
@@ -471,14 +509,15 @@ public final class JobMachine
         }
     }
 
+    /** No limit holds for the submitter's own computer, so that a job ends although others keep its units for ever. */
     private @Nullable Unit longestOut(Hand hand, long nowNs) {
         int looks = 0;
         for (LentUnit lease : lent) {
-            if (looks++ == COPIES_LOOKED_AT || nowNs - lease.sinceNs < meanNs) {
+            if ((looks++ == COPIES_LOOKED_AT && !hand.own) || nowNs - lease.sinceNs < meanNs) {
                 return null;
             }
             Unit unit = lease.unit;
-            if (!unit.isOver() && !unit.disputed && unit.open() > -COPIES_MAX && !unit.involves(hand)) {
+            if (!unit.isOver() && !unit.disputed && (hand.own || unit.open() > -COPIES_MAX) && !unit.involves(hand)) {
                 return unit;
             }
         }

@@ -97,6 +97,9 @@ final class Referee {
 
     private void settle(Unit unit, Answer answer, Consumer<WorkEvent> tell) {
         boolean news = !answer.equals(unit.settled);
+        if (news && unit.settled != null) {
+            reopen(unit, tell);
+        }
         unit.settled = answer;
         unit.disputed = false;
         judge(unit);

@@ -115,7 +115,10 @@ public final class WorkerMachine
             employers.put(peer, employer);
         }
         employer.linked = true;
+        // The other submitters still wait for their report.
+        long dueNs = nextNs;
         report(employer, env);
+        nextNs = Math.min(nextNs, dueNs);
     }
 
     /** What has not begun is given to others soon; what runs or is done is worth keeping. */

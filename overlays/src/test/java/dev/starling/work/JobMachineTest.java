@@ -24,6 +24,7 @@ class JobMachineTest {
 
     /** One job on the bench. */
     private final class Bench implements Workers {
+        boolean placesKnown = true;
         final JobMachine machine;
         final Alone<WorkMessage, WorkCommand, WorkEvent> job;
 
@@ -40,7 +41,7 @@ class JobMachineTest {
         /** Ann has two computers. */
         @Override
         public long place(int worker) {
-            return worker == 20 + ANN ? ANN : worker;
+            return placesKnown && worker == 20 + ANN ? ANN : worker;
         }
 
         List<WorkMessage> say(int from, WorkMessage message) {
@@ -239,5 +240,125 @@ class JobMachineTest {
         assertThat(bench.machine.parts(second)).containsExactly(BEN, CAT);
         List<OverlayOutput<WorkMessage, WorkEvent>> end = bench.job.receive(CAT, new WorkMessage.Result(second, RIGHT));
         assertThat(end).contains(new OverlayOutput.Send<>(BEN, new WorkMessage.Drop(second)));
+    }
+
+    @Test
+    void who_was_late_does_not_confirm_himself_by_answering_twice() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        bench.ask(ANN);
+        bench.wait(Duration.ofSeconds(61));
+        bench.answer(ANN, 0, WRONG);
+        bench.answer(ANN, 0, WRONG);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void a_late_answer_does_not_confirm_one_from_the_same_place() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        bench.ask(ANN);
+        bench.wait(Duration.ofSeconds(61));
+        bench.answer(20 + ANN, bench.ask(20 + ANN), WRONG);
+        bench.answer(ANN, 0, WRONG);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void what_a_trusted_worker_brings_after_a_restart_needs_a_second_opinion() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 12);
+        for (int unit = 0; unit < 10; unit++) {
+            bench.job.command(new WorkCommand.Recall(unit, RIGHT, List.of(ANN, BEN)));
+        }
+        bench.say(ANN, new WorkMessage.Result(10, WRONG));
+        bench.answer(ANN, 11, WRONG);
+        assertThat(told).isEmpty();
+        assertThat(bench.machine.stage(10)).isEqualTo(JobMachine.Stage.ANSWERED);
+    }
+
+    @Test
+    void two_computers_are_at_one_place_also_after_a_restart() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 2);
+        bench.placesKnown = false;
+        bench.job.command(new WorkCommand.Recall(0, RIGHT, List.of(20 + ANN, BEN)));
+        bench.placesKnown = true;
+        assertThat(bench.ask(ANN)).isOne();
+        assertThat(bench.ask(20 + ANN)).isEqualTo(-1);
+    }
+
+    @Test
+    void a_late_answer_to_a_unit_that_was_given_up_does_not_end_the_job_early() {
+        Bench bench = new Bench(WorkRules.always(1), 2);
+        int unit = -1;
+        for (int i = 0; i < 8; i++) {
+            unit = bench.ask(ANN);
+            bench.wait(Duration.ofSeconds(61));
+        }
+        bench.say(ANN, new WorkMessage.Result(unit, RIGHT));
+        assertThat(told).containsExactly(new WorkEvent.GivenUp(unit));
+        assertThat(bench.machine.left()).isOne();
+    }
+
+    @Test
+    void an_answer_that_replaces_another_one_does_not_end_the_job_early() {
+        Bench bench = new Bench(WorkRules.always(1), 2);
+        int unit = bench.ask(OWN);
+        bench.say(ANN, new WorkMessage.Here(0, List.of()));
+        bench.wait(Duration.ofSeconds(61));
+        bench.answer(ANN, bench.ask(ANN), WRONG);
+        bench.say(OWN, new WorkMessage.Result(unit, RIGHT));
+        assertThat(told).contains(new WorkEvent.Reopened(unit)).doesNotContain(new WorkEvent.Finished());
+    }
+
+    @Test
+    void a_submitter_that_was_asleep_gives_nothing_up() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        bench.ask(OWN);
+        bench.wait(Duration.ofHours(1));
+        bench.answer(OWN, 0, RIGHT);
+        assertThat(told).containsExactly(new WorkEvent.Settled(0, RIGHT, List.of(OWN)), new WorkEvent.Finished());
+    }
+
+    @Test
+    void a_job_ends_when_its_own_computer_refuses_the_program() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 5);
+        bench.say(OWN, new WorkMessage.Return(bench.ask(OWN), WorkMessage.Why.REFUSED));
+        assertThat(told).hasSize(6).endsWith(new WorkEvent.Finished());
+    }
+
+    /** Gives back all that it gets; how many that were. */
+    private static int failAll(Bench bench, int worker) {
+        int count = 0;
+        for (int unit = bench.ask(worker); unit >= 0; unit = bench.ask(worker)) {
+            bench.say(worker, new WorkMessage.Here(0, List.of(unit)));
+            bench.say(worker, new WorkMessage.Return(unit, WorkMessage.Why.NO_RESULT));
+            count++;
+        }
+        return count;
+    }
+
+    @Test
+    void a_computer_that_fails_again_and_again_rests_for_a_minute() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 200);
+        assertThat(failAll(bench, ANN)).isEqualTo(16);
+        bench.wait(Duration.ofSeconds(61));
+        assertThat(failAll(bench, ANN)).isOne();
+    }
+
+    @Test
+    void nothing_is_given_up_before_the_submitter_has_tried_however_much_waits_for_it() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 200);
+        bench.ask(OWN);
+        for (int worker = 100; worker < 200; worker++) {
+            failAll(bench, worker);
+        }
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void the_submitter_computes_what_any_number_of_others_keep() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 1);
+        for (int worker = 100; worker < 110; worker++) {
+            bench.ask(worker);
+        }
+        assertThat(bench.ask(OWN)).isZero();
     }
 }

@@ -134,4 +134,13 @@ class WorkerMachineTest {
                 .as("taken back while it ended")
                 .containsExactly(told(new WorkEvent.Stop(ANN, 7)));
     }
+
+    @Test
+    void a_submitter_who_comes_does_not_delay_what_the_others_are_told() {
+        link(ANN);
+        worker.at(Duration.ofSeconds(19).toNanos());
+        link(BEN);
+        worker.at(Duration.ofSeconds(20).toNanos());
+        assertThat(worker.on(new OverlayInput.Tick<>())).contains(to(ANN, new WorkMessage.Here(0, List.of())));
+    }
 }
