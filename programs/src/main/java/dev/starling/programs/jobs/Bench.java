@@ -226,7 +226,11 @@ final class Bench implements AutoCloseable {
 
     private void tell(Task task, Turn turn, Employer employer, Outcome outcome) {
         if (outcome.isOfThisMachine()) {
-            employer.failed(task.unit(), outcome.said());
+            if (outcome.kind() == Outcome.Kind.REFUSED) {
+                employer.refused(outcome.said());
+            } else {
+                employer.failed(task.unit(), outcome.said());
+            }
             failed(task, turn, outcome.kind() == Outcome.Kind.REFUSED ? Why.REFUSED : Why.NO_RESULT);
         } else if (!hasRoom(task, employer, outcome)) {
             failed(task, turn, Why.BUSY);

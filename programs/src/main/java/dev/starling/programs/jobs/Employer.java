@@ -25,6 +25,9 @@ interface Employer {
     /** A unit came to nothing on this computer. */
     default void failed(int unit, String why) {}
 
+    /** Its program has passed the gate, but cannot be compiled. */
+    default void refused(String why) {}
+
     /** Whether it is connected. */
     boolean isHere();
 

@@ -79,6 +79,11 @@ public final class Job implements AutoCloseable {
     /** Bytes of results that are not yet where they belong. */
     private final AtomicLong unkept = new AtomicLong();
 
+    /** Why a unit is given up that has no problem of its own. */
+    private volatile String commonProblem = "nobody came to an end with it";
+
+    private volatile boolean released;
+
     /** Guards what follows. */
     private final Object lock = new Object();
 
@@ -153,7 +158,7 @@ public final class Job implements AutoCloseable {
     public void begin() {
         host.apart("results", this::keep);
         if (units.count() == 0) {
-            steps.put(() -> finished.complete(true));
+            steps.put(this::finish);
         }
         bench.join(bench.number(), new Employer() {
             @Override
@@ -174,6 +179,11 @@ public final class Job implements AutoCloseable {
             @Override
             public void failed(int unit, String why) {
                 problems.put(unit, why);
+            }
+
+            @Override
+            public void refused(String why) {
+                commonProblem = "it cannot be run: " + why;
             }
 
             @Override
@@ -234,6 +244,9 @@ public final class Job implements AutoCloseable {
         Talk before = talks.put(number, talk);
         if (before != null) {
             before.reset();
+        }
+        if (released) {
+            talk.close();
         }
         talk.say(begin);
         boolean given = false;
@@ -348,9 +361,9 @@ public final class Job implements AutoCloseable {
     }
 
     private void helper(int worker, long credit) {
-        boolean trusted = host.home().inLoop() && machine.trusts(worker);
         synchronized (lock) {
             JobStatus.Helper before = helpers.get(worker);
+            boolean trusted = host.home().inLoop() ? machine.trusts(worker) : before != null && before.trusted();
             helpers.put(
                     worker,
                     new JobStatus.Helper(
@@ -376,8 +389,7 @@ public final class Job implements AutoCloseable {
             case WorkEvent.GivenUp e -> {
                 count(0, 1, 0);
                 view.happened(What.GIVEN_UP, e.unit(), "");
-                steps.put(() ->
-                        units.givenUp(e.unit(), problems.getOrDefault(e.unit(), "nobody came to an end with it")));
+                steps.put(() -> units.givenUp(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
                 count(0, 0, 1);
@@ -399,7 +411,7 @@ public final class Job implements AutoCloseable {
                 }
                 steps.put(() -> units.caught(name));
             }
-            case WorkEvent.Finished e -> steps.put(() -> finished.complete(true));
+            case WorkEvent.Finished e -> steps.put(this::finish);
             // What a worker tells.
             case WorkEvent.Begin e -> {}
             case WorkEvent.Stop e -> {}
@@ -452,7 +464,22 @@ public final class Job implements AutoCloseable {
         } catch (RuntimeException e) {
             finished.fail(
                     new PeerException(PeerException.Code.STORAGE, "a result cannot be kept: " + e.getMessage(), e));
+        } finally {
+            release();
         }
+    }
+
+    private void finish() {
+        finished.complete(true);
+        steps.close();
+    }
+
+    /** Ends the processes, and lets those who help go on to other jobs. */
+    private void release() {
+        released = true;
+        bench.close();
+        talks.values().forEach(Talk::close);
+        steps.close();
     }
 
     /**
@@ -501,15 +528,13 @@ public final class Job implements AutoCloseable {
     }
 
     boolean isOver() {
-        return finished.isDone();
+        return released || finished.isDone();
     }
 
     /** Ends it, done or not; those who help are told by the end of their streams. */
     @Override
     public void close() {
         run.close();
-        bench.close();
-        talks.values().forEach(Talk::close);
-        steps.close();
+        release();
     }
 }

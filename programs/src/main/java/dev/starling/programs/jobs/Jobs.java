@@ -16,6 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The jobs of a peer, for which others compute. Safe to use from any thread. */
 public final class Jobs implements AutoCloseable {
+    /** A larger program is not sent to anybody. */
+    public static final int PROGRAM_BYTES_MAX = WorkCodec.CONTENT_MAX;
+
     /** Which volunteers look for. */
     static final String PROTOCOL = "/starling/work/1.0.0";
     /** Where those meet who need computers and those who have them. */

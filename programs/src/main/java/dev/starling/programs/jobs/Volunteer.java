@@ -329,6 +329,12 @@ public final class Volunteer implements AutoCloseable {
         }
 
         @Override
+        public void refused(String why) {
+            refused = why;
+            host.home().execute(() -> news.accept(employment()));
+        }
+
+        @Override
         public boolean isHere() {
             return here;
         }

@@ -198,4 +198,24 @@ class JobsTest {
             numbers.areRight();
         }
     }
+
+    @Test
+    void volunteers_go_on_to_the_next_job_when_one_is_done_or_closed() {
+        try (World world = SimulatedWorld.seeded(3)) {
+            Peer boss = peer(world, List.of());
+            Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
+            JobOptions options = JobOptions.of("squares").cores(0).copies(1);
+            VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+            try (Jobs jobs = Jobs.on(boss, squares);
+                    Volunteer _ = Volunteer.on(peer(world, List.of(boss)), squares, lent, news -> {})) {
+                jobs.submit(PROGRAM, new Numbers(5), options).close();
+                for (int i = 0; i < 2; i++) {
+                    Numbers numbers = new Numbers(5);
+                    assertThat(jobs.submit(PROGRAM, numbers, options).await(Duration.ofMinutes(1)))
+                            .isTrue();
+                    numbers.areRight();
+                }
+            }
+        }
+    }
 }
