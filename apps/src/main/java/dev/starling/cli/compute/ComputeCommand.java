@@ -185,6 +185,10 @@ public final class ComputeCommand extends CliCommand {
             shell().worlds().signalsTo(stop);
             return new LocalRound(units, stop, report).run(first, many);
         }
+        if (bytes.length > Jobs.PROGRAM_BYTES_MAX) {
+            throw new CommandFailed(program + " has " + bytes.length + " bytes, and others get up to "
+                    + Jobs.PROGRAM_BYTES_MAX + ": build it without debug information, or use --local");
+        }
         JobOptions options = JobOptions.of(String.valueOf(given(program, "").getFileName()))
                 .limits(limits())
                 .cores(many);

@@ -26,7 +26,8 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
 
     private static final AtomicLong PARTS = new AtomicLong();
 
-    static FolderUnits of(Path inputs, Path results) throws IOException {
+    static FolderUnits of(Path named, Path results) throws IOException {
+        Path inputs = Files.isSymbolicLink(named) ? named.toRealPath() : named;
         List<String> names = new ArrayList<>();
         List<String> others = new ArrayList<>();
         Files.createDirectories(results);

@@ -10,12 +10,16 @@ import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Units for which others compute as well. */
 final class Helped implements JobUnits {
     private final Results units;
     private final Report report;
     private final List<String> names;
+    /** Units whose result rests on the word of one volunteer. */
+    private final Set<Integer> unconfirmed = ConcurrentHashMap.newKeySet();
 
     Helped(Results units, Report report) {
         this.units = units;
@@ -29,10 +33,17 @@ final class Helped implements JobUnits {
             Journal.Entry entry = units.known().get(names.get(unit));
             if (entry != null) {
                 job.recall(unit, entry.answer(), entry.workers());
+                restsOn(unit, entry.workers());
                 report.done(names.get(unit));
             }
         }
         units.caught().forEach(job::distrust);
+    }
+
+    private void restsOn(int unit, List<String> workers) {
+        if (workers.size() == 1 && !workers.contains(Job.OWN)) {
+            unconfirmed.add(unit);
+        }
     }
 
     /** What an input is called. */
@@ -68,6 +79,7 @@ final class Helped implements JobUnits {
         }
         try {
             units.keep(name, settled);
+            restsOn(settled.unit(), settled.workers());
             report.done(name);
         } catch (IllegalArgumentException e) {
             report.failed(name, String.valueOf(e.getMessage()));
@@ -78,6 +90,7 @@ final class Helped implements JobUnits {
     public void reopened(int unit) throws IOException {
         String name = names.get(unit);
         units.forget(name);
+        unconfirmed.remove(unit);
         report.undone(name);
     }
 
@@ -115,6 +128,13 @@ final class Helped implements JobUnits {
                             .with("credit", one.credit())
                             .with("caught", one.caught())
                             .end()));
+        }
+        if (!unconfirmed.isEmpty()) {
+            report.note("results on the word of one volunteer: " + unconfirmed.size() + " of " + names.size()
+                    + "; a job with --copies 2 has each one confirmed");
+        }
+        if (status.disputes() > 0) {
+            report.note("units on which volunteers differed: " + status.disputes());
         }
         long all = status.workers().stream().mapToLong(Helper::credit).sum();
         long theirs = helpers.stream().mapToLong(Helper::credit).sum();

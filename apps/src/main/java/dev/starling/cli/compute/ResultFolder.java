@@ -2,6 +2,7 @@ package dev.starling.cli.compute;
 
 import dev.starling.cli.frame.CommandFailed;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,11 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Where results go: a folder for one program with its limits, and for one run at a time. */
 final class ResultFolder implements AutoCloseable {
     private static final String RECORD = ".starling-compute";
     private static final int RECORD_MAX = 1_000;
+    /** The program's digest, its memory and its fuel. */
+    private static final Pattern LIMITED = Pattern.compile("(\\w+) (\\d+) (\\d+)");
 
     private final FileChannel record;
 
@@ -48,17 +53,29 @@ final class ResultFolder implements AutoCloseable {
             ByteBuffer before = ByteBuffer.allocate(RECORD_MAX);
             record.read(before, 0);
             String known = new String(before.array(), 0, before.position(), StandardCharsets.UTF_8).strip();
-            if (known.isEmpty()) {
+            if (known.isEmpty() || allowsAsMuch(program, known)) {
                 record.write(StandardCharsets.UTF_8.encode(program + "\n"), 0);
             } else if (!known.equals(program)) {
-                throw new CommandFailed(folder
-                        + " has results of another program, or with other limits: name another folder with --out");
+                throw new CommandFailed(
+                        folder
+                                + " has results of another program, or with other limits that were higher: name another folder with --out");
             }
             return new ResultFolder(record);
         } catch (IOException | RuntimeException e) {
             record.close();
             throw e;
         }
+    }
+
+    /** Whether it is the same program with no lower limit: what was done stays when the rest gets more. */
+    private static boolean allowsAsMuch(String program, String known) {
+        Matcher now = LIMITED.matcher(program);
+        Matcher before = LIMITED.matcher(known);
+        return now.matches()
+                && before.matches()
+                && now.group(1).equals(before.group(1))
+                && new BigInteger(now.group(2)).compareTo(new BigInteger(before.group(2))) >= 0
+                && new BigInteger(now.group(3)).compareTo(new BigInteger(before.group(3))) >= 0;
     }
 
     private static boolean isOurs(FileChannel record) {

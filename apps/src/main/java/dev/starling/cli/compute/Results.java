@@ -29,7 +29,9 @@ final class Results {
         for (String name : units.names()) {
             if (units.has(name)) {
                 Journal.Entry entry = journal.entries().get(name);
-                if (entry != null && entry.input().equals(digest(units.input(name)))) {
+                if (entry != null
+                        && !journal.caught().containsAll(entry.workers())
+                        && entry.input().equals(digest(units.input(name)))) {
                     known.put(name, entry);
                 } else {
                     units.forget(name);
@@ -66,8 +68,18 @@ final class Results {
     /** @throws IllegalArgumentException for a result that has no place there, with the reason */
     void keep(String name, SettledUnit settled) throws IOException {
         units.keep(name, settled.outcome().output());
-        journal.settled(
-                name, new Journal.Entry(settled.answer(), settled.workers(), inputs.getOrDefault(name, "unread")));
+        journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
+    }
+
+    /** A volunteer may bring the result of an input that only an earlier run has read. */
+    private String digestOf(String name) {
+        String read = inputs.get(name);
+        try {
+            return read == null ? digest(units.input(name)) : read;
+        } catch (IOException gone) {
+            // The next run does this unit again, and says what is wrong with its input.
+            return "unread";
+        }
     }
 
     void forget(String name) throws IOException {

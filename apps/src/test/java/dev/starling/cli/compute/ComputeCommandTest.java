@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,5 +140,30 @@ class ComputeCommandTest {
             assertThat(ended.lines().getLast())
                     .startsWith("{\"event\":\"summary\",\"units\":2,\"done\":1,\"failed\":0,");
         }
+    }
+
+    @Test
+    void more_fuel_does_only_what_had_too_little() throws IOException {
+        Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n100000\n");
+        assertThat(compute(lines, "--fuel", "100000").out()).contains("allow more with --fuel");
+        assertThat(compute(lines, "--fuel", "1000000000").lines())
+                .containsExactly("{\"event\":\"summary\",\"units\":2,\"done\":2,\"failed\":0,\"computations\":1}");
+    }
+
+    @Test
+    void a_program_that_is_too_large_to_be_sent_says_so() throws IOException {
+        Path large = Files.copy(Path.of(PRIMES), folder.resolve("large.wasm"));
+        // A part for debuggers, of 16 MiB.
+        Files.write(large, new byte[] {0, -128, -128, -128, 8}, StandardOpenOption.APPEND);
+        Files.write(large, new byte[16 << 20], StandardOpenOption.APPEND);
+        Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n");
+        Result refused = Cli.run(
+                "compute",
+                large.toString(),
+                "--inputs",
+                lines.toString(),
+                "--out",
+                folder.resolve("out").toString());
+        assertThat(refused.err()).contains("without debug information, or use --local");
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.compute.Outcome;
+import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -150,5 +152,26 @@ class ComputedFilesTest {
         }
         ResultFolder.open(out, "program", units).close();
         assertThat(List.of(out.toFile().list())).containsExactly(".starling-compute");
+    }
+
+    @Test
+    void the_folder_of_inputs_may_be_a_link() throws IOException {
+        Path inputs = Files.createDirectories(folder.resolve("in"));
+        Files.writeString(inputs.resolve("a"), "10");
+        Path link = Files.createSymbolicLink(folder.resolve("link"), inputs);
+        assertThat(FolderUnits.of(link, folder.resolve("out")).names()).containsExactly("a");
+    }
+
+    @Test
+    void a_result_from_before_a_restart_outlives_the_next_one_unless_its_worker_was_caught() throws IOException {
+        Path inputs = Files.createDirectories(folder.resolve("in"));
+        Files.writeString(inputs.resolve("a"), "10");
+        Units units = FolderUnits.of(inputs, folder.resolve("out"));
+        Outcome four = new Outcome(Outcome.Kind.ENDED, 0, 1, new byte[] {'4'}, "");
+        new Results(units, new Journal(units.journal())).keep("a", new SettledUnit(0, four, List.of("worker")));
+        Results next = new Results(units, new Journal(units.journal()));
+        assertThat(next.known()).containsKey("a");
+        next.caught("worker");
+        assertThat(new Results(units, new Journal(units.journal())).known()).isEmpty();
     }
 }
