@@ -6,7 +6,7 @@ FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
 PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), '../../examples/compute/primes.wasm')
 PORT = 4510
 PATIENCE = 150
-VOLUNTEERS = int(os.environ.get('VOLUNTEERS', '4'))
+VOLUNTEERS = int(os.environ.get('VOLUNTEERS', '8'))
 counts = {'passed': 0, 'failed': 0}
 folder = tempfile.mkdtemp(prefix='volunteers')
 running = []
@@ -93,8 +93,8 @@ def compare(results, count, step):
             raise AssertionError(f'{found} primes up to {i * step}, not {known[i * step]}')
 
 
-def compute(name, place, *more):
-    return start(name, 'compute', PROGRAM, '--inputs', place, '--out', place + '-results', '--cores', '1',
+def compute(name, place, cores, *more):
+    return start(name, 'compute', PROGRAM, '--inputs', place, '--out', place + '-results', '--cores', str(cores),
                  '--listen', f'/ip4/127.0.0.1/tcp/{PORT}', *more)
 
 
@@ -111,12 +111,14 @@ def volunteer(i):
 
 
 def half_and_the_submitter_are_killed():
-    count, step = 20 * VOLUNTEERS, 10_000
+    count, step = 20 * VOLUNTEERS, 40_000 // VOLUNTEERS
     place = inputs('numbers', count, step)
     state = os.path.join(folder, 'state')
-    first = compute('first', place, '--state', state)
+    # The submitter computes nothing itself, so every result is the volunteers'.
+    first = compute('first', place, 0, '--state', state)
     volunteers = [volunteer(i) for i in range(VOLUNTEERS)]
     until('everybody computes', lambda: all(any(e['event'] == 'job' for e in events(v)) for v in volunteers))
+    until('a first result', lambda: results(place) >= 1)
     for one in volunteers[:VOLUNTEERS // 2]:
         one.kill()
     until('some results', lambda: results(place) >= 10)
@@ -125,14 +127,15 @@ def half_and_the_submitter_are_killed():
     before = results(place)
     if before == count:
         raise AssertionError('everything was done before anybody was killed')
-    second = compute('second', place, '--state', state)
+    second = compute('second', place, 0, '--state', state)
     if second.wait(PATIENCE) != 0:
         raise AssertionError(f'exit code {second.returncode}')
     compare(place + '-results', count, step)
     last = events(second)[-1]
     if (last['units'], last['done'], last['failed']) != (count, count, 0):
         raise AssertionError(last)
-    if last['computations'] > 2 * (count - before) + 2:
+    # Two copies of each unit, and in the end some more for those who have nothing to do.
+    if last['computations'] > 2 * (count - before) + VOLUNTEERS:
         raise AssertionError(f'{last} although {before} were there')
     helped = [e for e in events(second) if e['event'] == 'helper']
     if not any(e['credit'] > 0 for e in helped) or any(e['caught'] for e in helped):
