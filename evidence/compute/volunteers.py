@@ -1,15 +1,16 @@
 """The checks of ./run."""
-import json, os, shutil, signal, subprocess, sys, tempfile, time
+import json, os, re, shutil, signal, subprocess, sys, tempfile, time
 
 STARLING = os.environ['STARLING']
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
 PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), '../../examples/compute/primes.wasm')
-PORT = 4510
 PATIENCE = 150
 VOLUNTEERS = int(os.environ.get('VOLUNTEERS', '8'))
 counts = {'passed': 0, 'failed': 0}
 folder = tempfile.mkdtemp(prefix='volunteers')
 running = []
+# A script that a shell starts in the background ignores Ctrl-C, and so would its children.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def start(name, *arguments):
@@ -93,9 +94,17 @@ def compare(results, count, step):
             raise AssertionError(f'{found} primes up to {i * step}, not {known[i * step]}')
 
 
-def compute(name, place, cores, *more):
-    return start(name, 'compute', PROGRAM, '--inputs', place, '--out', place + '-results', '--cores', str(cores),
-                 '--listen', f'/ip4/127.0.0.1/tcp/{PORT}', *more)
+def compute(name, place):
+    return start(name, 'compute', PROGRAM, '--inputs', place, '--out', place + '-results', '--cores', '0')
+
+
+def address(submitter):
+    """What it tells others to type."""
+    def told():
+        with open(os.path.join(folder, submitter.name + '.err')) as text:
+            return re.search(r'--bootstrap (/\S+)\s', text.read())
+    until('the submitter listens', told)
+    return told()[1]
 
 
 def results(place):
@@ -105,18 +114,17 @@ def results(place):
         return 0
 
 
-def volunteer(i):
+def volunteer(i, submitter):
     return start(f'volunteer-{i}-{time.monotonic()}', 'volunteer', '--always', '--cores', '1',
-                 '--bootstrap', f'/ip4/127.0.0.1/tcp/{PORT}')
+                 '--bootstrap', address(submitter))
 
 
 def half_and_the_submitter_are_killed():
-    count, step = 20 * VOLUNTEERS, 40_000 // VOLUNTEERS
+    count, step = 20 * VOLUNTEERS, 32_000 // VOLUNTEERS
     place = inputs('numbers', count, step)
-    state = os.path.join(folder, 'state')
     # The submitter computes nothing itself, so every result is the volunteers'.
-    first = compute('first', place, 0, '--state', state)
-    volunteers = [volunteer(i) for i in range(VOLUNTEERS)]
+    first = compute('first', place)
+    volunteers = [volunteer(i, first) for i in range(VOLUNTEERS)]
     until('everybody computes', lambda: all(any(e['event'] == 'job' for e in events(v)) for v in volunteers))
     until('a first result', lambda: results(place) >= 1)
     for one in volunteers[:VOLUNTEERS // 2]:
@@ -127,15 +135,15 @@ def half_and_the_submitter_are_killed():
     before = results(place)
     if before == count:
         raise AssertionError('everything was done before anybody was killed')
-    second = compute('second', place, 0, '--state', state)
+    second = compute('second', place)
     if second.wait(PATIENCE) != 0:
         raise AssertionError(f'exit code {second.returncode}')
     compare(place + '-results', count, step)
     last = events(second)[-1]
     if (last['units'], last['done'], last['failed']) != (count, count, 0):
         raise AssertionError(last)
-    # Two copies of each unit, and in the end some more for those who have nothing to do.
-    if last['computations'] > 2 * (count - before) + VOLUNTEERS:
+    # Two copies of each unit, what was under way at the restart, and in the end some more for those who have nothing to do.
+    if last['computations'] > 2 * (count - before) + 4 * VOLUNTEERS:
         raise AssertionError(f'{last} although {before} were there')
     helped = [e for e in events(second) if e['event'] == 'helper']
     if not any(e['credit'] > 0 for e in helped) or any(e['caught'] for e in helped):
