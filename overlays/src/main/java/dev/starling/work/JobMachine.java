@@ -228,6 +228,10 @@ public final class JobMachine
                 }
                 recalled(env);
             }
+            case WorkCommand.Unsettled c -> {
+                unsettled(c);
+                recalled(env);
+            }
             case WorkCommand.Distrust c -> {
                 Hand hand = hand(c.worker());
                 if (hand != null) {
@@ -239,6 +243,26 @@ public final class JobMachine
             case WorkCommand.Computed c -> {}
             case WorkCommand.Failed c -> {}
             case WorkCommand.Over c -> {}
+        }
+    }
+
+    private void unsettled(WorkCommand.Unsettled before) {
+        Unit unit = unit(before.unit());
+        Hand hand = hand(before.worker());
+        if (hand == null || hand.out || unit.isOver() || unit.involves(hand)) {
+            return;
+        }
+        // Whether a spot check was drawn for it is not known any more.
+        unit.needed = rules.copies();
+        unit.late.remove(hand);
+        Answer answer = before.answer();
+        if (answer == null) {
+            unit.late.add(hand);
+        } else if (unit.votes.size() + 1 < unit.needed) {
+            // Only a digest was kept, so the last of those who agree has to bring the result itself.
+            unit.votes.add(new Unit.Vote(hand, answer));
+            hand.answered.add(unit);
+            supply.changed(unit);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.starling.work;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a submitter or a worker is told. */
 public sealed interface WorkCommand {
@@ -14,6 +15,13 @@ public sealed interface WorkCommand {
             workers = List.copyOf(workers);
         }
     }
+
+    /**
+     * To a submitter: a worker had this unit before a restart, and it was not settled.
+     *
+     * @param answer which waited for a second opinion; null when none had come
+     */
+    record Unsettled(int unit, int worker, @Nullable Answer answer) implements WorkCommand {}
 
     /** To a submitter: this worker was caught before a restart. */
     record Distrust(int worker) implements WorkCommand {}

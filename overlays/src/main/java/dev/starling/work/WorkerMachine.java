@@ -212,6 +212,7 @@ public final class WorkerMachine
                 }
             }
             case WorkCommand.Recall c -> {}
+            case WorkCommand.Unsettled c -> {}
             case WorkCommand.Distrust c -> {}
         }
     }

@@ -65,7 +65,7 @@ public final class ComputeCommand extends CliCommand {
     /** By then a connection is there, or something is wrong. */
     private static final Duration REACHED = Duration.ofSeconds(10);
 
-    private static final Duration FOR_EVER = Duration.ofDays(3650);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     private static final int OTHERS_TOLD = 3;
 
     @Parameters(arity = "0..1", paramLabel = "PROGRAM", description = "A .wasm file, built for wasm32-wasi.")
@@ -113,7 +113,7 @@ public final class ComputeCommand extends CliCommand {
             names = "--cores",
             paramLabel = "N",
             order = 4,
-            description = "How many inputs at once. Default: as many as there are cores.")
+            description = "How many inputs at once here; 0 leaves all to others. Default: all cores.")
     private @Nullable Integer cores;
 
     @Option(
@@ -183,7 +183,9 @@ public final class ComputeCommand extends CliCommand {
         if (local) {
             Stop stop = new Stop();
             shell().worlds().signalsTo(stop);
-            return new LocalRound(units, stop, report).run(first, many);
+            int exitCode = new LocalRound(units, stop, report).run(first, many);
+            ReturnAddress.delete(given(out, ""));
+            return exitCode;
         }
         if (bytes.length > Jobs.PROGRAM_BYTES_MAX) {
             throw new CommandFailed(program + " has " + bytes.length + " bytes, and others get up to "
@@ -196,27 +198,64 @@ public final class ComputeCommand extends CliCommand {
     }
 
     private int together(Console console, byte[] program, JobOptions options, Helped units) throws IOException {
-        try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
+        Path folder = given(out, "");
+        try (HostSession session = session(console, folder);
                 Jobs jobs = Jobs.on(session.peer());
                 Job job = jobs.prepare(program, units, options)) {
+            int port = session.peer().addresses().stream()
+                    .flatMap(address -> address.endpoint().stream())
+                    .mapToInt(endpoint -> endpoint.port())
+                    .findFirst()
+                    .orElse(0);
+            new ReturnAddress(hasIdentity() ? null : session.peer().identity(), port).write(folder);
             units.recall(job);
             job.begin();
             String invitation = invitation(session.peer());
             console.note("others help by  " + invitation);
+            int needed = copies == null ? 2 : copies;
+            if (options.cores() == 0 && needed > 1) {
+                console.note("with --cores 0 it takes " + needed
+                        + " volunteers to confirm each other's results; with --copies 1 one is enough");
+            }
             try (JobPage _ = page
                     ? page(console, new JobPage.Shown(options.name(), invitation, job, units.count(), units::name))
                     : null) {
                 if (!session.await("results", () -> job.await(REACHED))) {
                     company.tellIfAlone(session, console);
-                    session.await("results", () -> job.await(FOR_EVER));
+                    do {
+                        if (options.cores() == 0) {
+                            session.await("progress", () -> job.picture(1)).ifPresent(units::tellIfStalled);
+                        }
+                    } while (!session.await("results", () -> job.await(LOOK_EVERY)));
                 }
             } catch (Stop.Stopped interrupted) {
+                job.suspend();
                 units.interrupted(job.status());
                 throw interrupted;
             } catch (PeerException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }
+            ReturnAddress.delete(folder);
             return units.finish(job.status());
+        }
+    }
+
+    private boolean hasIdentity() {
+        return settings.hasKey() || settings.state() != null;
+    }
+
+    /** A job that goes on is who it was, and where. */
+    private HostSession session(Console console, Path folder) throws IOException {
+        ReturnAddress before = ReturnAddress.read(folder);
+        settings.identity(hasIdentity() ? null : before.identity());
+        try {
+            return HostSession.open(shell(), console, settings, peer -> company.applyAt(before.port(), peer));
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.CANNOT_BIND || before.port() == 0 || given().contains("--listen")) {
+                throw e;
+            }
+            console.note("port " + before.port() + " of the last run is taken: give volunteers the new address");
+            return HostSession.open(shell(), console, settings, company::apply);
         }
     }
 

@@ -3,13 +3,16 @@ package dev.starling.cli.compute;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Problems;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobPicture;
 import dev.starling.programs.jobs.JobStatus;
 import dev.starling.programs.jobs.JobStatus.Helper;
 import dev.starling.programs.jobs.JobUnits;
 import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,6 +23,9 @@ final class Helped implements JobUnits {
     private final List<String> names;
     /** Units whose result rests on the word of one volunteer. */
     private final Set<Integer> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
+    private boolean stalled;
 
     Helped(Results units, Report report) {
         this.units = units;
@@ -35,6 +41,10 @@ final class Helped implements JobUnits {
                 job.recall(unit, entry.answer(), entry.workers());
                 restsOn(unit, entry.workers());
                 report.done(names.get(unit));
+            } else {
+                for (String note : units.notes(names.get(unit))) {
+                    job.recallUnsettled(unit, note);
+                }
             }
         }
         units.caught().forEach(job::distrust);
@@ -73,6 +83,7 @@ final class Helped implements JobUnits {
     @Override
     public void settled(SettledUnit settled) throws IOException {
         String name = names.get(settled.unit());
+        noted.remove(settled.unit());
         if (!settled.outcome().isDone()) {
             report.failed(name, settled.outcome());
             return;
@@ -83,6 +94,14 @@ final class Helped implements JobUnits {
             report.done(name);
         } catch (IllegalArgumentException e) {
             report.failed(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void unsettled(int unit, String note) throws IOException {
+        // A volunteer who takes a unit and returns it again and again must not fill the disk.
+        if (noted.computeIfAbsent(unit, _ -> new HashSet<>()).add(note)) {
+            units.unsettled(names.get(unit), note);
         }
     }
 
@@ -108,6 +127,16 @@ final class Helped implements JobUnits {
     @Override
     public void helps(String worker) {
         report.note(worker + " helps");
+    }
+
+    /** Says so when nobody computes and answers wait to be confirmed; once, until the job has moved again. */
+    void tellIfStalled(JobPicture picture) {
+        boolean now = picture.lacksOpinions();
+        if (now && !stalled) {
+            report.note("results wait for another opinion, and nobody is there to give it: add a volunteer (on the internet, from another network),"
+                    + " or start again with --cores 1, or among friends with --copies 1");
+        }
+        stalled = now;
     }
 
     /** The last word where the user has ended it. */

@@ -71,6 +71,18 @@ final class Results {
         journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
     }
 
+    void unsettled(String name, String note) throws IOException {
+        journal.unsettled(name, new Journal.Note(note, digestOf(name)));
+    }
+
+    /** What earlier runs have noted of a unit without a result, for the input that it has now. */
+    List<String> notes(String name) {
+        return journal.notes(name).stream()
+                .filter(note -> note.input().equals(digestOf(name)))
+                .map(Journal.Note::text)
+                .toList();
+    }
+
     /** A volunteer may bring the result of an input that only an earlier run has read. */
     private String digestOf(String name) {
         String read = inputs.get(name);

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 
 /** Where a peer finds the others who want the same, and where they find it. */
 public final class Company {
-    private static final String HERE = "/ip4/127.0.0.1/tcp/0";
-    private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
+    private static final String HERE = "/ip4/127.0.0.1/tcp/";
+    private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/";
 
     @Option(
             names = "--bootstrap",
@@ -65,9 +65,14 @@ public final class Company {
 
     /** Listens, and looks for the others. */
     public void apply(PeerOptions options) {
+        applyAt(0, options);
+    }
+
+    /** The same, at this port unless --listen names an address. */
+    public void applyAt(int port, PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(Company::isHere);
         if (listen.isEmpty()) {
-            options.listen(here ? HERE : EVERYWHERE);
+            options.listen((here ? HERE : EVERYWHERE) + port);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));

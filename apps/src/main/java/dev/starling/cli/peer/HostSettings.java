@@ -5,6 +5,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,16 @@ public final class HostSettings {
     @Nullable
     Path trust;
 
+    /** In place of a new identity. */
+    @Nullable
+    Identity identity;
+
     public HostSettings() {}
+
+    /** Has the peer be this one; for a command that names neither a key nor a state folder. */
+    public void identity(@Nullable Identity value) {
+        identity = value;
+    }
 
     /** For commands that move much, which costs TLS with AES half of what it costs Noise with ChaCha20. */
     public static HostSettings forBulk() {

@@ -143,6 +143,19 @@ class ComputeCommandTest {
     }
 
     @Test
+    void an_interrupted_job_comes_back_at_its_address_and_leaves_no_key_in_the_end() throws IOException, InterruptedException {
+        String lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
+        Path out = folder.resolve("out");
+        Cli.Running first = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "0");
+        first.until("it takes 2 volunteers");
+        String invitation = first.stop().err().lines().findFirst().orElseThrow();
+        assertThat(invitation).contains("/tcp/", "/p2p/");
+        Result second = Cli.run("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "1");
+        assertThat(second.err()).contains(invitation);
+        assertThat(out.resolve(".starling-compute-peer")).doesNotExist();
+    }
+
+    @Test
     void more_fuel_does_only_what_had_too_little() throws IOException {
         Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n100000\n");
         assertThat(compute(lines, "--fuel", "100000").out()).contains("allow more with --fuel");

@@ -32,6 +32,17 @@ class ComputedFilesTest {
     }
 
     @Test
+    void notes_of_an_unsettled_unit_hold_only_for_the_same_input() throws IOException {
+        Path inputs = Files.createDirectories(folder.resolve("in"));
+        Files.writeString(inputs.resolve("a b c"), "10");
+        Units units = FolderUnits.of(inputs, folder.resolve("out"));
+        new Results(units, new Journal(units.journal())).unsettled("a b c", "lent");
+        assertThat(new Results(units, new Journal(units.journal())).notes("a b c")).containsExactly("lent");
+        Files.writeString(inputs.resolve("a b c"), "11");
+        assertThat(new Results(units, new Journal(units.journal())).notes("a b c")).isEmpty();
+    }
+
+    @Test
     void an_input_that_has_changed_is_computed_again() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Path out = folder.resolve("out");

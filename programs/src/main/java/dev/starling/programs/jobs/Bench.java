@@ -109,6 +109,7 @@ final class Bench implements AutoCloseable {
     /** It is away: what runs for it goes on. */
     void away(int number) {
         run.give(new OverlayInput.LinkDown<>(number));
+        closeIdle(place -> place.employer() == number);
     }
 
     /** It is over: nobody needs anything of it any more. */
@@ -312,7 +313,8 @@ final class Bench implements AutoCloseable {
 
     private void leave(Place place) {
         synchronized (idle) {
-            if (!closed && cores > 0 && employers.containsKey(place.employer())) {
+            Employer employer = employers.get(place.employer());
+            if (!closed && cores > 0 && employer != null && employer.isHere()) {
                 idle.add(place);
                 return;
             }

@@ -82,6 +82,8 @@ public final class Job implements AutoCloseable {
     /** Why a unit is given up that has no problem of its own. */
     private volatile String commonProblem = "nobody came to an end with it";
 
+    private volatile boolean begun;
+    private volatile boolean suspended;
     private volatile boolean released;
 
     /** Guards what follows. */
@@ -149,6 +151,18 @@ public final class Job implements AutoCloseable {
         run.give(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
     }
 
+    /** Takes a note of {@link JobUnits#unsettled} from before a restart; in their order, before {@link #distrust}. */
+    public void recallUnsettled(int unit, String note) {
+        UnitNote before = UnitNote.of(note, options.limits());
+        if (before == null) {
+            host.count("work-stale-note");
+            return;
+        }
+        int worker = numberOf(before.worker());
+        Optional.ofNullable(before.place()).ifPresent(place -> places.put(worker, place));
+        run.give(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
+    }
+
     /** This worker was caught before a restart; after what was settled. */
     public void distrust(String worker) {
         run.give(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
@@ -156,6 +170,7 @@ public final class Job implements AutoCloseable {
 
     /** Begins, here and with all who come; once. */
     public void begin() {
+        begun = true;
         host.apart("results", this::keep);
         if (units.count() == 0) {
             steps.put(this::finish);
@@ -246,7 +261,7 @@ public final class Job implements AutoCloseable {
             before.reset();
         }
         if (released) {
-            talk.close();
+            dismiss(talk);
         }
         talk.say(begin);
         boolean given = false;
@@ -327,7 +342,12 @@ public final class Job implements AutoCloseable {
 
     private void say(int worker, WorkMessage message) {
         if (message instanceof WorkMessage.Thanks thanks) {
-            arriving.remove(new Arriving(worker, thanks.unit()));
+            Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
+            // A result that nobody has asked for is thanked for as well, but not counted.
+            boolean counted = machine.computations() > computations;
+            if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
+                note(worker, thanks.unit(), Bench.answer(outcome));
+            }
             helper(worker, thanks.credit());
         }
         if (worker == OWN_NUMBER) {
@@ -345,10 +365,16 @@ public final class Job implements AutoCloseable {
         }
     }
 
+    private void note(int worker, int unit, @Nullable Answer answer) {
+        String note = new UnitNote(nameOf(worker), places.get(worker), answer).text(options.limits());
+        steps.put(() -> units.unsettled(unit, note));
+    }
+
     private @Nullable WorkFrame lend(int worker, int unit) {
         try {
             byte[] input = input(unit);
             if (input.length <= WorkCodec.CONTENT_MAX) {
+                note(worker, unit, null);
                 return new WorkFrame.Lend(unit, Bytes.wrap(input));
             }
             problems.put(
@@ -457,6 +483,7 @@ public final class Job implements AutoCloseable {
                 step.run();
             }
         } catch (IOException e) {
+            suspended = true;
             finished.fail(new PeerException(
                     PeerException.Code.STORAGE,
                     "a result cannot be kept: " + e.getMessage(),
@@ -478,8 +505,17 @@ public final class Job implements AutoCloseable {
     private void release() {
         released = true;
         bench.close();
-        talks.values().forEach(Talk::close);
+        talks.values().forEach(this::dismiss);
         steps.close();
+    }
+
+    /** A volunteer forgets a job whose stream ends in order, and keeps what it has when the stream breaks. */
+    private void dismiss(Talk talk) {
+        if (suspended) {
+            talk.reset();
+        } else {
+            talk.close();
+        }
     }
 
     /**
@@ -527,8 +563,18 @@ public final class Job implements AutoCloseable {
         return talks.size();
     }
 
+    boolean hasBegun() {
+        return begun;
+    }
+
     boolean isOver() {
         return released || finished.isDone();
+    }
+
+    /** Ends it for now: volunteers finish the units that run, and keep their results until this peer has the same job again. */
+    public void suspend() {
+        suspended = true;
+        close();
     }
 
     /** Ends it, done or not; those who help are told by the end of their streams. */

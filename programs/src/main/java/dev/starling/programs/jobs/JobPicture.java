@@ -19,6 +19,11 @@ public record JobPicture(JobStatus status, int each, List<Stage> stages, List<He
         incidents = List.copyOf(incidents);
     }
 
+    /** Whether answers wait to be confirmed while nobody computes. */
+    public boolean lacksOpinions() {
+        return held.isEmpty() && (stages.contains(Stage.ANSWERED) || stages.contains(Stage.DISPUTED));
+    }
+
     /**
      * A unit that somebody has.
      *

@@ -23,6 +23,13 @@ public interface JobUnits {
     /** Nobody has a result, and no more is tried. */
     void givenUp(int unit, String reason) throws IOException;
 
+    /**
+     * A worker has taken a unit, or has given an answer that is not yet confirmed.
+     *
+     * @param note one word, for {@link Job#recallUnsettled} after a restart; of no use once the unit is settled or has another input
+     */
+    default void unsettled(int unit, String note) throws IOException {}
+
     /** This worker has offered to compute, for the first time. */
     default void helps(String worker) throws IOException {}
 

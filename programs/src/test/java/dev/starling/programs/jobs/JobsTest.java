@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +60,7 @@ class JobsTest {
         final Map<Integer, String> results = new ConcurrentSkipListMap<>();
         final Map<Integer, List<String>> by = new ConcurrentHashMap<>();
         final List<String> caught = new ArrayList<>();
+        final List<Map.Entry<Integer, String>> notes = new ArrayList<>();
 
         Numbers(int count) {
             this.count = count;
@@ -86,6 +88,11 @@ class JobsTest {
         public void settled(SettledUnit unit) {
             results.put(unit.unit(), Bytes.wrap(unit.outcome().output()).text());
             by.put(unit.unit(), unit.workers());
+        }
+
+        @Override
+        public void unsettled(int unit, String note) {
+            notes.add(Map.entry(unit, note));
         }
 
         @Override
@@ -197,6 +204,85 @@ class JobsTest {
             }
             numbers.areRight();
         }
+    }
+
+    @Test
+    void what_volunteers_finish_while_a_job_is_suspended_is_not_computed_again() {
+        try (World world = SimulatedWorld.seeded(3)) {
+            Peer boss = peer(world, List.of());
+            AtomicInteger runs = new AtomicInteger();
+            try (Jobs jobs = Jobs.on(boss, counted(world, runs));
+                    Volunteer _ = volunteer(world, boss, runs);
+                    Volunteer _ = volunteer(world, boss, runs)) {
+                JobOptions options = JobOptions.of("squares").cores(0);
+                Numbers numbers = new Numbers(1);
+                Job first = jobs.submit(PROGRAM, numbers, options);
+                assertThat(first.await(Duration.ofSeconds(30))).isFalse();
+                first.suspend();
+                world.sleep(Duration.ofMinutes(10));
+                finish(jobs, numbers, options);
+                assertThat(runs).hasValue(2);
+            }
+        }
+    }
+
+    @Test
+    void answers_that_wait_for_a_second_opinion_outlast_a_restart() {
+        assertThat(runsAfterRestart(JobOptions.of("squares"), 1)).isEqualTo(3);
+    }
+
+    @Test
+    void answers_from_before_do_not_count_with_other_limits() {
+        Limits other = new Limits(1_000, 1 << 20, 1 << 20, Duration.ofHours(1));
+        assertThat(runsAfterRestart(JobOptions.of("squares").limits(other), 1)).isEqualTo(6);
+    }
+
+    @Test
+    void one_volunteer_finishes_a_job_that_goes_on_with_one_copy() {
+        assertThat(runsAfterRestart(JobOptions.of("squares").copies(1), 0)).isEqualTo(3);
+    }
+
+    /** One volunteer has answered all three units before the restart. */
+    private static int runsAfterRestart(JobOptions then, int newcomers) {
+        try (World world = SimulatedWorld.seeded(3)) {
+            Peer boss = peer(world, List.of());
+            AtomicInteger runs = new AtomicInteger();
+            try (Jobs jobs = Jobs.on(boss, counted(world, runs));
+                    Volunteer _ = volunteer(world, boss, runs)) {
+                Numbers numbers = new Numbers(3);
+                Job first = jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(0));
+                assertThat(first.await(Duration.ofSeconds(90))).isFalse();
+                assertThat(first.picture(1).orElseThrow().lacksOpinions()).isFalse();
+                assertThat(first.await(Duration.ofMinutes(5))).isFalse();
+                assertThat(first.picture(1).orElseThrow().lacksOpinions()).isTrue();
+                first.suspend();
+                runs.set(0);
+                try (Volunteer _ = newcomers == 0 ? null : volunteer(world, boss, runs)) {
+                    finish(jobs, numbers, then.cores(0));
+                }
+                return runs.get();
+            }
+        }
+    }
+
+    private static Squares counted(World world, AtomicInteger runs) {
+        return new Squares(world, Duration.ofMinutes(1), number -> {
+            runs.incrementAndGet();
+            return number * number;
+        });
+    }
+
+    private static Volunteer volunteer(World world, Peer boss, AtomicInteger runs) {
+        VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+        return Volunteer.on(peer(world, List.of(boss)), counted(world, runs), lent, news -> {});
+    }
+
+    private static void finish(Jobs jobs, Numbers numbers, JobOptions options) {
+        Job job = jobs.prepare(PROGRAM, numbers, options);
+        numbers.notes.forEach(note -> job.recallUnsettled(note.getKey(), note.getValue()));
+        job.begin();
+        assertThat(job.await(Duration.ofMinutes(20))).isTrue();
+        numbers.areRight();
     }
 
     @Test

@@ -1,0 +1,54 @@
+package dev.starling.cli.compute;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Identity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who an unfinished job was and where it listened, so that its volunteers find it again and hand in what they have. It is kept in the folder of
+ * the results until the job ends.
+ *
+ * @param identity one that was made for this job alone; null for none
+ * @param port 0 for any
+ */
+record ReturnAddress(@Nullable Identity identity, int port) {
+    private static final String FILE = ".starling-compute-peer";
+    private static final Pattern FORM = Pattern.compile("([0-9]{1,5})(?: ([0-9a-f]{64}))?");
+    private static final int PORT_MAX = 65_535;
+
+    /** What an earlier run has left, or no identity and any port. */
+    static ReturnAddress read(Path folder) throws IOException {
+        Path file = folder.resolve(FILE);
+        if (!Files.exists(file)) {
+            return new ReturnAddress(null, 0);
+        }
+        Matcher kept = FORM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+        if (!kept.matches() || Integer.parseInt(kept.group(1)) > PORT_MAX) {
+            throw new IOException(FILE + " is damaged: delete it, and give volunteers the new address");
+        }
+        String seed = kept.group(2);
+        return new ReturnAddress(seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(kept.group(1)));
+    }
+
+    void write(Path folder) throws IOException {
+        // Only its owner can read a temporary file.
+        Path next = Files.createTempFile(folder, FILE, ".new");
+        try {
+            Files.writeString(next, port + (identity == null ? "" : " " + identity.seed().hex()) + "\n");
+            Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+    }
+
+    static void delete(Path folder) throws IOException {
+        Files.deleteIfExists(folder.resolve(FILE));
+    }
+}
