@@ -88,6 +88,12 @@ public final class JobMachine
         return hand != null && referee.trusts(hand);
     }
 
+    /** Steps of this worker's answers that were accepted. */
+    public long credit(int worker) {
+        Hand hand = hands.get(worker);
+        return hand == null ? 0 : hand.credit;
+    }
+
     /** Who has a unit now, or has given an answer. */
     public List<Integer> parts(int unit) {
         List<Integer> who = new ArrayList<>();

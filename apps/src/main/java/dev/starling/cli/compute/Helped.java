@@ -133,8 +133,9 @@ final class Helped implements JobUnits {
     void tellIfStalled(JobPicture picture) {
         boolean now = picture.lacksOpinions();
         if (now && !stalled) {
-            report.note("results wait for another opinion, and nobody is there to give it: add a volunteer (on the internet, from another network),"
-                    + " or start again with --cores 1, or among friends with --copies 1");
+            report.note(
+                    "results wait for another opinion, and nobody is there to give it: add a volunteer (on the internet, from another network),"
+                            + " or start again with --cores 1, or among friends with --copies 1");
         }
         stalled = now;
     }
@@ -176,6 +177,9 @@ final class Helped implements JobUnits {
                                 "; %d helped with %.0f %% of the steps, and %.2f computations a unit were needed",
                                 helpers.size(),
                                 100.0 * theirs / Math.max(1, all),
-                                (double) status.computations() / Math.max(1, status.units())));
+                                (double) status.computations()
+                                        / Math.max(
+                                                1,
+                                                status.units() - units.known().size())));
     }
 }

@@ -44,7 +44,8 @@ final class Journal {
             entries.put(words[4], new Entry(words[1], List.of(words[2].split(",")), words[3]));
             notes.remove(words[4]);
         } else if (words.length >= 4 && words[0].equals("unsettled")) {
-            notes.computeIfAbsent(line.split(" ", 4)[3], unit -> new ArrayList<>()).add(new Note(words[1], words[2]));
+            notes.computeIfAbsent(line.split(" ", 4)[3], unit -> new ArrayList<>())
+                    .add(new Note(words[1], words[2]));
         } else if (line.startsWith("reopened ")) {
             entries.remove(line.substring("reopened ".length()));
         } else if (words.length == 2 && words[0].equals("caught")) {

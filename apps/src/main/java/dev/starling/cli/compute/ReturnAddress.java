@@ -29,19 +29,22 @@ record ReturnAddress(@Nullable Identity identity, int port) {
         if (!Files.exists(file)) {
             return new ReturnAddress(null, 0);
         }
-        Matcher kept = FORM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+        Matcher kept =
+                FORM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
         if (!kept.matches() || Integer.parseInt(kept.group(1)) > PORT_MAX) {
             throw new IOException(FILE + " is damaged: delete it, and give volunteers the new address");
         }
         String seed = kept.group(2);
-        return new ReturnAddress(seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(kept.group(1)));
+        return new ReturnAddress(
+                seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(kept.group(1)));
     }
 
     void write(Path folder) throws IOException {
         // Only its owner can read a temporary file.
         Path next = Files.createTempFile(folder, FILE, ".new");
         try {
-            Files.writeString(next, port + (identity == null ? "" : " " + identity.seed().hex()) + "\n");
+            Files.writeString(
+                    next, port + (identity == null ? "" : " " + identity.seed().hex()) + "\n");
             Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(next);

@@ -168,7 +168,7 @@ public final class VolunteerCommand extends CliCommand {
                                 .end());
             } else {
                 String name = TerminalText.inline(now.name()) + " of " + now.submitter();
-                console.note(now.refused().isEmpty() ? "computes " + name : "refuses " + name + ": " + now.refused());
+                console.note(now.refused().isEmpty() ? "accepts " + name : "refuses " + name + ": " + now.refused());
             }
         }
 

@@ -85,7 +85,9 @@ public final class HostSession implements AutoCloseable {
                         () -> stop.because(PeerSession.broken()),
                         files);
         try {
-            Identity identity = settings.identity != null ? settings.identity : shell.worlds().identity(settings.key, state, world);
+            Identity identity = settings.identity != null
+                    ? settings.identity
+                    : shell.worlds().identity(settings.key, state, world);
             Peer peer = world.peer(identity, options -> {
                 options.srp(false).security(settings.security);
                 if (state != null) {

@@ -143,10 +143,13 @@ class ComputeCommandTest {
     }
 
     @Test
-    void an_interrupted_job_comes_back_at_its_address_and_leaves_no_key_in_the_end() throws IOException, InterruptedException {
-        String lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
+    void an_interrupted_job_comes_back_at_its_address_and_leaves_no_key_in_the_end()
+            throws IOException, InterruptedException {
+        String lines =
+                Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
         Path out = folder.resolve("out");
-        Cli.Running first = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "0");
+        Cli.Running first =
+                new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "0");
         first.until("it takes 2 volunteers");
         String invitation = first.stop().err().lines().findFirst().orElseThrow();
         assertThat(invitation).contains("/tcp/", "/p2p/");

@@ -37,9 +37,11 @@ class ComputedFilesTest {
         Files.writeString(inputs.resolve("a b c"), "10");
         Units units = FolderUnits.of(inputs, folder.resolve("out"));
         new Results(units, new Journal(units.journal())).unsettled("a b c", "lent");
-        assertThat(new Results(units, new Journal(units.journal())).notes("a b c")).containsExactly("lent");
+        assertThat(new Results(units, new Journal(units.journal())).notes("a b c"))
+                .containsExactly("lent");
         Files.writeString(inputs.resolve("a b c"), "11");
-        assertThat(new Results(units, new Journal(units.journal())).notes("a b c")).isEmpty();
+        assertThat(new Results(units, new Journal(units.journal())).notes("a b c"))
+                .isEmpty();
     }
 
     @Test

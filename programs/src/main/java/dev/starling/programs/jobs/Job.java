@@ -48,6 +48,7 @@ public final class Job implements AutoCloseable {
 
     private static final long UNKEPT_MAX = 128 << 20;
     private static final Duration SOON = Duration.ofMillis(100);
+    private static final int FAREWELL_LOOKS = 10;
     private static final Duration LOOKED = Duration.ofSeconds(5);
 
     /** A result on its way to its unit. */
@@ -448,8 +449,9 @@ public final class Job implements AutoCloseable {
     private void settled(WorkEvent.Settled event) {
         for (int worker : event.workers()) {
             Outcome outcome = arriving.get(new Arriving(worker, event.unit()));
-            if (outcome != null && same(event.answer(), outcome)) {
+            if (outcome != null && Bench.answer(outcome).equals(event.answer())) {
                 count(1, 0, 0);
+                event.workers().stream().filter(other -> other != worker).forEach(other -> credit(other, event.unit()));
                 List<String> who = event.workers().stream().map(this::nameOf).toList();
                 int bytes = outcome.output().length;
                 unkept.addAndGet(bytes);
@@ -463,8 +465,13 @@ public final class Job implements AutoCloseable {
         throw new IllegalStateException("unit " + event.unit() + " is settled without a result at hand");
     }
 
-    private static boolean same(Answer answer, Outcome outcome) {
-        return Bench.answer(outcome).equals(answer);
+    /** Who answered first has its credit only now that another agrees. */
+    private void credit(int worker, int unit) {
+        helper(worker, machine.credit(worker));
+        Talk talk = talks.get(worker);
+        if (talk != null) {
+            talk.say(new WorkFrame.Said(new WorkMessage.Thanks(unit, machine.credit(worker))));
+        }
     }
 
     private void count(int settled, int failed, int disputed) {
@@ -497,8 +504,12 @@ public final class Job implements AutoCloseable {
     }
 
     private void finish() {
+        release();
+        // Whoever waits may close the peer at once, and the last thanks are still on their way.
+        for (int i = 0; i < FAREWELL_LOOKS && !talks.isEmpty(); i++) {
+            host.pending().await(SOON);
+        }
         finished.complete(true);
-        steps.close();
     }
 
     /** Ends the processes, and lets those who help go on to other jobs. */

@@ -83,7 +83,10 @@ public final class Jobs implements AutoCloseable {
     /** Whoever comes helps the job with the fewest others. */
     private void serve(Stream stream) {
         running.removeIf(Job::isOver);
-        running.stream().filter(Job::hasBegun).min(Comparator.comparingInt(Job::helpersHere)).ifPresent(job -> job.serve(stream));
+        running.stream()
+                .filter(Job::hasBegun)
+                .min(Comparator.comparingInt(Job::helpersHere))
+                .ifPresent(job -> job.serve(stream));
     }
 
     /** Volunteers who have no connection with this peer learn of it here. */

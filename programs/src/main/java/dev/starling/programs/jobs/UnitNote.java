@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param place the worker's public network; null where it has none
  * @param answer null while the worker computes
  */
-record UnitNote(String worker, @Nullable Long place, @Nullable Answer answer) {
+record UnitNote(
+        String worker, @Nullable Long place, @Nullable Answer answer) {
     private static final String NONE = "-";
 
     /** One word. */

@@ -212,16 +212,19 @@ class JobsTest {
             Peer boss = peer(world, List.of());
             AtomicInteger runs = new AtomicInteger();
             try (Jobs jobs = Jobs.on(boss, counted(world, runs));
-                    Volunteer _ = volunteer(world, boss, runs);
-                    Volunteer _ = volunteer(world, boss, runs)) {
+                    Volunteer one = volunteer(world, boss, runs);
+                    Volunteer other = volunteer(world, boss, runs)) {
                 JobOptions options = JobOptions.of("squares").cores(0);
-                Numbers numbers = new Numbers(1);
+                Numbers numbers = new Numbers(2);
                 Job first = jobs.submit(PROGRAM, numbers, options);
                 assertThat(first.await(Duration.ofSeconds(30))).isFalse();
                 first.suspend();
                 world.sleep(Duration.ofMinutes(10));
                 finish(jobs, numbers, options);
-                assertThat(runs).hasValue(2);
+                assertThat(runs).hasValue(4);
+                assertThat(List.of(one, other))
+                        .as("both have credit, whoever answered first")
+                        .allMatch(each -> each.employments().getFirst().credit() == 1);
             }
         }
     }
@@ -250,7 +253,8 @@ class JobsTest {
             try (Jobs jobs = Jobs.on(boss, counted(world, runs));
                     Volunteer _ = volunteer(world, boss, runs)) {
                 Numbers numbers = new Numbers(3);
-                Job first = jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(0));
+                Job first =
+                        jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(0));
                 assertThat(first.await(Duration.ofSeconds(90))).isFalse();
                 assertThat(first.picture(1).orElseThrow().lacksOpinions()).isFalse();
                 assertThat(first.await(Duration.ofMinutes(5))).isFalse();
