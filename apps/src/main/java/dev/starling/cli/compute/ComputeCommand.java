@@ -288,7 +288,7 @@ public final class ComputeCommand extends CliCommand {
                         .orElse("ADDR")
                 + (wide.isPresent()
                         ? ""
-                        : "  on this computer alone; --mdns lets in those of the local network, --bootstrap others");
+                        : "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others");
     }
 
     private <T> T given(@Nullable T value, String otherwise) {
