@@ -48,7 +48,7 @@ public final class Job implements AutoCloseable {
 
     private static final long UNKEPT_MAX = 128 << 20;
     private static final Duration SOON = Duration.ofMillis(100);
-    private static final int FAREWELL_LOOKS = 10;
+    private static final Duration FAREWELL = Duration.ofMillis(300);
     private static final Duration LOOKED = Duration.ofSeconds(5);
 
     /** A result on its way to its unit. */
@@ -504,12 +504,12 @@ public final class Job implements AutoCloseable {
     }
 
     private void finish() {
-        release();
         // Whoever waits may close the peer at once, and the last thanks are still on their way.
-        for (int i = 0; i < FAREWELL_LOOKS && !talks.isEmpty(); i++) {
-            host.pending().await(SOON);
+        if (!talks.isEmpty()) {
+            host.pending().await(FAREWELL);
         }
         finished.complete(true);
+        steps.close();
     }
 
     /** Ends the processes, and lets those who help go on to other jobs. */
