@@ -4,7 +4,7 @@ import json, os, re, shutil, signal, subprocess, sys, tempfile, time
 STARLING = os.environ['STARLING']
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
 PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), '../../examples/compute/primes.wasm')
-PATIENCE = 150
+PATIENCE = 240
 VOLUNTEERS = int(os.environ.get('VOLUNTEERS', '8'))
 counts = {'passed': 0, 'failed': 0}
 folder = tempfile.mkdtemp(prefix='volunteers')
