@@ -3,19 +3,29 @@ package dev.starling.cli.compute;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Problems;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobPicture;
 import dev.starling.programs.jobs.JobStatus;
 import dev.starling.programs.jobs.JobStatus.Helper;
 import dev.starling.programs.jobs.JobUnits;
 import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Units for which others compute as well. */
 final class Helped implements JobUnits {
     private final Results units;
     private final Report report;
     private final List<String> names;
+    /** Units whose result rests on the word of one volunteer. */
+    private final Set<Integer> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
+    private boolean stalled;
 
     Helped(Results units, Report report) {
         this.units = units;
@@ -29,10 +39,21 @@ final class Helped implements JobUnits {
             Journal.Entry entry = units.known().get(names.get(unit));
             if (entry != null) {
                 job.recall(unit, entry.answer(), entry.workers());
+                restsOn(unit, entry.workers());
                 report.done(names.get(unit));
+            } else {
+                for (String note : units.notes(names.get(unit))) {
+                    job.recallUnsettled(unit, note);
+                }
             }
         }
         units.caught().forEach(job::distrust);
+    }
+
+    private void restsOn(int unit, List<String> workers) {
+        if (workers.size() == 1 && !workers.contains(Job.OWN)) {
+            unconfirmed.add(unit);
+        }
     }
 
     /** What an input is called. */
@@ -62,12 +83,14 @@ final class Helped implements JobUnits {
     @Override
     public void settled(SettledUnit settled) throws IOException {
         String name = names.get(settled.unit());
+        noted.remove(settled.unit());
         if (!settled.outcome().isDone()) {
             report.failed(name, settled.outcome());
             return;
         }
         try {
             units.keep(name, settled);
+            restsOn(settled.unit(), settled.workers());
             report.done(name);
         } catch (IllegalArgumentException e) {
             report.failed(name, String.valueOf(e.getMessage()));
@@ -75,9 +98,18 @@ final class Helped implements JobUnits {
     }
 
     @Override
+    public void unsettled(int unit, String note) throws IOException {
+        // A volunteer who takes a unit and returns it again and again must not fill the disk.
+        if (noted.computeIfAbsent(unit, _ -> new HashSet<>()).add(note)) {
+            units.unsettled(names.get(unit), note);
+        }
+    }
+
+    @Override
     public void reopened(int unit) throws IOException {
         String name = names.get(unit);
         units.forget(name);
+        unconfirmed.remove(unit);
         report.undone(name);
     }
 
@@ -95,6 +127,17 @@ final class Helped implements JobUnits {
     @Override
     public void helps(String worker) {
         report.note(worker + " helps");
+    }
+
+    /** Says so when nobody computes and answers wait to be confirmed; once, until the job has moved again. */
+    void tellIfStalled(JobPicture picture) {
+        boolean now = picture.lacksOpinions();
+        if (now && !stalled) {
+            report.note(
+                    "results wait for another opinion, and nobody is there to give it: add a volunteer (on the internet, from another network),"
+                            + " or start again with --cores 1, or among friends with --copies 1");
+        }
+        stalled = now;
     }
 
     /** The last word where the user has ended it. */
@@ -116,6 +159,13 @@ final class Helped implements JobUnits {
                             .with("caught", one.caught())
                             .end()));
         }
+        if (!unconfirmed.isEmpty()) {
+            report.note("results on the word of one volunteer: " + unconfirmed.size() + " of " + names.size()
+                    + "; a job with --copies 2 has each one confirmed");
+        }
+        if (status.disputes() > 0) {
+            report.note("units on which volunteers differed: " + status.disputes());
+        }
         long all = status.workers().stream().mapToLong(Helper::credit).sum();
         long theirs = helpers.stream().mapToLong(Helper::credit).sum();
         return report.finish(
@@ -127,6 +177,9 @@ final class Helped implements JobUnits {
                                 "; %d helped with %.0f %% of the steps, and %.2f computations a unit were needed",
                                 helpers.size(),
                                 100.0 * theirs / Math.max(1, all),
-                                (double) status.computations() / Math.max(1, status.units())));
+                                (double) status.computations()
+                                        / Math.max(
+                                                1,
+                                                status.units() - units.known().size())));
     }
 }

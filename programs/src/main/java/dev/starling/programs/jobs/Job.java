@@ -48,6 +48,7 @@ public final class Job implements AutoCloseable {
 
     private static final long UNKEPT_MAX = 128 << 20;
     private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration FAREWELL = Duration.ofMillis(300);
     private static final Duration LOOKED = Duration.ofSeconds(5);
 
     /** A result on its way to its unit. */
@@ -78,6 +79,13 @@ public final class Job implements AutoCloseable {
 
     /** Bytes of results that are not yet where they belong. */
     private final AtomicLong unkept = new AtomicLong();
+
+    /** Why a unit is given up that has no problem of its own. */
+    private volatile String commonProblem = "nobody came to an end with it";
+
+    private volatile boolean begun;
+    private volatile boolean suspended;
+    private volatile boolean released;
 
     /** Guards what follows. */
     private final Object lock = new Object();
@@ -144,6 +152,18 @@ public final class Job implements AutoCloseable {
         run.give(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
     }
 
+    /** Takes a note of {@link JobUnits#unsettled} from before a restart; in their order, before {@link #distrust}. */
+    public void recallUnsettled(int unit, String note) {
+        UnitNote before = UnitNote.of(note, options.limits());
+        if (before == null) {
+            host.count("work-stale-note");
+            return;
+        }
+        int worker = numberOf(before.worker());
+        Optional.ofNullable(before.place()).ifPresent(place -> places.put(worker, place));
+        run.give(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
+    }
+
     /** This worker was caught before a restart; after what was settled. */
     public void distrust(String worker) {
         run.give(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
@@ -151,9 +171,10 @@ public final class Job implements AutoCloseable {
 
     /** Begins, here and with all who come; once. */
     public void begin() {
+        begun = true;
         host.apart("results", this::keep);
         if (units.count() == 0) {
-            steps.put(() -> finished.complete(true));
+            steps.put(this::finish);
         }
         bench.join(bench.number(), new Employer() {
             @Override
@@ -174,6 +195,11 @@ public final class Job implements AutoCloseable {
             @Override
             public void failed(int unit, String why) {
                 problems.put(unit, why);
+            }
+
+            @Override
+            public void refused(String why) {
+                commonProblem = "it cannot be run: " + why;
             }
 
             @Override
@@ -234,6 +260,9 @@ public final class Job implements AutoCloseable {
         Talk before = talks.put(number, talk);
         if (before != null) {
             before.reset();
+        }
+        if (released) {
+            dismiss(talk);
         }
         talk.say(begin);
         boolean given = false;
@@ -314,7 +343,12 @@ public final class Job implements AutoCloseable {
 
     private void say(int worker, WorkMessage message) {
         if (message instanceof WorkMessage.Thanks thanks) {
-            arriving.remove(new Arriving(worker, thanks.unit()));
+            Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
+            // A result that nobody has asked for is thanked for as well, but not counted.
+            boolean counted = machine.computations() > computations;
+            if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
+                note(worker, thanks.unit(), Bench.answer(outcome));
+            }
             helper(worker, thanks.credit());
         }
         if (worker == OWN_NUMBER) {
@@ -332,10 +366,16 @@ public final class Job implements AutoCloseable {
         }
     }
 
+    private void note(int worker, int unit, @Nullable Answer answer) {
+        String note = new UnitNote(nameOf(worker), places.get(worker), answer).text(options.limits());
+        steps.put(() -> units.unsettled(unit, note));
+    }
+
     private @Nullable WorkFrame lend(int worker, int unit) {
         try {
             byte[] input = input(unit);
             if (input.length <= WorkCodec.CONTENT_MAX) {
+                note(worker, unit, null);
                 return new WorkFrame.Lend(unit, Bytes.wrap(input));
             }
             problems.put(
@@ -348,9 +388,9 @@ public final class Job implements AutoCloseable {
     }
 
     private void helper(int worker, long credit) {
-        boolean trusted = host.home().inLoop() && machine.trusts(worker);
         synchronized (lock) {
             JobStatus.Helper before = helpers.get(worker);
+            boolean trusted = host.home().inLoop() ? machine.trusts(worker) : before != null && before.trusted();
             helpers.put(
                     worker,
                     new JobStatus.Helper(
@@ -376,8 +416,7 @@ public final class Job implements AutoCloseable {
             case WorkEvent.GivenUp e -> {
                 count(0, 1, 0);
                 view.happened(What.GIVEN_UP, e.unit(), "");
-                steps.put(() ->
-                        units.givenUp(e.unit(), problems.getOrDefault(e.unit(), "nobody came to an end with it")));
+                steps.put(() -> units.givenUp(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
                 count(0, 0, 1);
@@ -399,7 +438,7 @@ public final class Job implements AutoCloseable {
                 }
                 steps.put(() -> units.caught(name));
             }
-            case WorkEvent.Finished e -> steps.put(() -> finished.complete(true));
+            case WorkEvent.Finished e -> steps.put(this::finish);
             // What a worker tells.
             case WorkEvent.Begin e -> {}
             case WorkEvent.Stop e -> {}
@@ -410,8 +449,9 @@ public final class Job implements AutoCloseable {
     private void settled(WorkEvent.Settled event) {
         for (int worker : event.workers()) {
             Outcome outcome = arriving.get(new Arriving(worker, event.unit()));
-            if (outcome != null && same(event.answer(), outcome)) {
+            if (outcome != null && Bench.answer(outcome).equals(event.answer())) {
                 count(1, 0, 0);
+                event.workers().stream().filter(other -> other != worker).forEach(other -> credit(other, event.unit()));
                 List<String> who = event.workers().stream().map(this::nameOf).toList();
                 int bytes = outcome.output().length;
                 unkept.addAndGet(bytes);
@@ -425,8 +465,13 @@ public final class Job implements AutoCloseable {
         throw new IllegalStateException("unit " + event.unit() + " is settled without a result at hand");
     }
 
-    private static boolean same(Answer answer, Outcome outcome) {
-        return Bench.answer(outcome).equals(answer);
+    /** Who answered first has its credit only now that another agrees. */
+    private void credit(int worker, int unit) {
+        helper(worker, machine.credit(worker));
+        Talk talk = talks.get(worker);
+        if (talk != null) {
+            talk.say(new WorkFrame.Said(new WorkMessage.Thanks(unit, machine.credit(worker))));
+        }
     }
 
     private void count(int settled, int failed, int disputed) {
@@ -445,6 +490,7 @@ public final class Job implements AutoCloseable {
                 step.run();
             }
         } catch (IOException e) {
+            suspended = true;
             finished.fail(new PeerException(
                     PeerException.Code.STORAGE,
                     "a result cannot be kept: " + e.getMessage(),
@@ -452,6 +498,34 @@ public final class Job implements AutoCloseable {
         } catch (RuntimeException e) {
             finished.fail(
                     new PeerException(PeerException.Code.STORAGE, "a result cannot be kept: " + e.getMessage(), e));
+        } finally {
+            release();
+        }
+    }
+
+    private void finish() {
+        // Whoever waits may close the peer at once, and the last thanks are still on their way.
+        if (!talks.isEmpty()) {
+            host.pending().await(FAREWELL);
+        }
+        finished.complete(true);
+        steps.close();
+    }
+
+    /** Ends the processes, and lets those who help go on to other jobs. */
+    private void release() {
+        released = true;
+        bench.close();
+        talks.values().forEach(this::dismiss);
+        steps.close();
+    }
+
+    /** A volunteer forgets a job whose stream ends in order, and keeps what it has when the stream breaks. */
+    private void dismiss(Talk talk) {
+        if (suspended) {
+            talk.reset();
+        } else {
+            talk.close();
         }
     }
 
@@ -500,16 +574,24 @@ public final class Job implements AutoCloseable {
         return talks.size();
     }
 
+    boolean hasBegun() {
+        return begun;
+    }
+
     boolean isOver() {
-        return finished.isDone();
+        return released || finished.isDone();
+    }
+
+    /** Ends it for now: volunteers finish the units that run, and keep their results until this peer has the same job again. */
+    public void suspend() {
+        suspended = true;
+        close();
     }
 
     /** Ends it, done or not; those who help are told by the end of their streams. */
     @Override
     public void close() {
         run.close();
-        bench.close();
-        talks.values().forEach(Talk::close);
-        steps.close();
+        release();
     }
 }

@@ -16,6 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The jobs of a peer, for which others compute. Safe to use from any thread. */
 public final class Jobs implements AutoCloseable {
+    /** A larger program is not sent to anybody. */
+    public static final int PROGRAM_BYTES_MAX = WorkCodec.CONTENT_MAX;
+
     /** Which volunteers look for. */
     static final String PROTOCOL = "/starling/work/1.0.0";
     /** Where those meet who need computers and those who have them. */
@@ -80,7 +83,10 @@ public final class Jobs implements AutoCloseable {
     /** Whoever comes helps the job with the fewest others. */
     private void serve(Stream stream) {
         running.removeIf(Job::isOver);
-        running.stream().min(Comparator.comparingInt(Job::helpersHere)).ifPresent(job -> job.serve(stream));
+        running.stream()
+                .filter(Job::hasBegun)
+                .min(Comparator.comparingInt(Job::helpersHere))
+                .ifPresent(job -> job.serve(stream));
     }
 
     /** Volunteers who have no connection with this peer learn of it here. */
