@@ -41,7 +41,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -339,7 +338,6 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         return new TopicMessage(message.topic(), id, message.author(), via, message.content());
     }
 
-    /** Resolved when the last of those who get it has taken it, or is gone. */
     private void published(long token, Sent sent) {
         Pending<Sent> waiting = publishing.remove(token);
         if (waiting == null) {
@@ -347,15 +345,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         }
         List<Speaking> streams =
                 sent.to().stream().map(up::get).filter(stream -> stream != null).toList();
-        AtomicInteger left = new AtomicInteger(streams.size());
-        if (streams.isEmpty()) {
-            waiting.complete(sent);
-        }
-        streams.forEach(stream -> stream.then(() -> {
-            if (left.decrementAndGet() == 0) {
-                waiting.complete(sent);
-            }
-        }));
+        Leaving.follow(sent, streams, waiting);
     }
 
     private void seek(PeerId peer, Bytes record, PeerId from) {

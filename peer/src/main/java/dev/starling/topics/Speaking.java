@@ -1,5 +1,6 @@
 package dev.starling.topics;
 
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipOutput.Weight;
 import dev.starling.gossipsub.GossipVersion;
@@ -25,6 +26,9 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     /** A neighbour that lets even this pile up is cut off. */
     private static final int ALL_BYTES_MAX = 16 << 20;
 
+    /** Who takes nothing for so long has stalled, until it has taken all that waits. */
+    private static final long STALLED_NS = 2_000_000_000L;
+
     /** Who has opened it. */
     interface Owner {
         void ready(Speaking speaking);
@@ -34,13 +38,13 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         void leftOut(Weight weight);
     }
 
-    /** Something to be done once everything before it has been taken. */
-    private record Mark(long at, Runnable action) {}
+    /** Where an own message ends. */
+    private record Mark(long at, Leaving message, boolean leftOut) {}
 
     private sealed interface Next {
         record Frame(Bytes bytes) implements Next {}
 
-        record Then(Runnable action) implements Next {}
+        record Then(Leaving message, boolean leftOut) implements Next {}
     }
 
     final HostConnection connection;
@@ -49,6 +53,7 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     private final Queue<Next> next = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean awake = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
+    private volatile boolean lastLeftOut;
 
     // On the connection's loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
@@ -56,6 +61,10 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     private long written;
     private long taken;
     private boolean over;
+    private boolean stalled;
+    private LinkLoop.@Nullable Timer watch;
+    private boolean watching;
+    private long takenBefore;
 
     Speaking(HostConnection connection, GossipVersion version, Owner owner) {
         this.connection = connection;
@@ -69,7 +78,11 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
             case MESSAGE -> MESSAGES_BYTES_MAX;
             case FIRM -> Long.MAX_VALUE;
         };
-        if (waiting.get() > most) {
+        boolean full = waiting.get() > most;
+        if (weight == Weight.MESSAGE) {
+            lastLeftOut = full;
+        }
+        if (full) {
             owner.leftOut(weight);
             return;
         }
@@ -78,9 +91,9 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         wake();
     }
 
-    /** Once the connection has taken all that was sent before, or is over. */
-    void then(Runnable action) {
-        next.add(new Next.Then(action));
+    /** Tells what becomes of the message that was sent last. */
+    void follow(Leaving message) {
+        next.add(new Next.Then(message, lastLeftOut));
         wake();
     }
 
@@ -101,17 +114,52 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
                         open.write(ByteBuffer.wrap(bytes.shared()));
                     }
                 }
-                case Next.Then(Runnable action) -> marks.add(new Mark(written, action));
+                case Next.Then(Leaving message, boolean leftOut) -> mark(message, leftOut);
             }
         }
         lookAtMarks();
     }
 
+    private void mark(Leaving message, boolean leftOut) {
+        if (stalled && leftOut) {
+            message.ended(connection.remote(), false);
+            return;
+        }
+        marks.add(new Mark(written, message, leftOut));
+        if (stalled) {
+            message.stalled(connection.remote());
+        }
+    }
+
     private void lookAtMarks() {
         for (Mark mark = marks.peek(); mark != null && (over || mark.at <= taken); mark = marks.peek()) {
             marks.remove();
-            mark.action.run();
+            mark.message.ended(connection.remote(), !mark.leftOut && mark.at <= taken);
         }
+        stalled &= taken < written;
+        if (!marks.isEmpty() && !stalled && !watching) {
+            watch();
+        }
+    }
+
+    private void watch() {
+        LinkLoop.Timer timer = watch;
+        if (timer == null) {
+            timer = connection.loop().timer(this::watched);
+            watch = timer;
+        }
+        watching = true;
+        takenBefore = taken;
+        timer.at(connection.loop().nowNs() + STALLED_NS);
+    }
+
+    private void watched() {
+        watching = false;
+        if (taken == takenBefore) {
+            stalled = true;
+            marks.forEach(mark -> mark.message.stalled(connection.remote()));
+        }
+        lookAtMarks();
     }
 
     /** Nothing more will be said. */

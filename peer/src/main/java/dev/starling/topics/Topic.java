@@ -51,7 +51,8 @@ public final class Topic implements AutoCloseable {
     /**
      * Publishes to everybody in the topic but ourselves.
      *
-     * @return resolves when the message has left to our neighbours; whoever publishes much waits for it, as faster is no use
+     * @return resolves when the message has left to our neighbours; whoever publishes much waits for it, as faster is no use. A
+     *     neighbour that has stalled is waited for only as long as no other has taken it
      * @throws PeerException with TOO_LARGE, or CLOSED
      */
     public Pending<Sent> publish(byte[] message) {

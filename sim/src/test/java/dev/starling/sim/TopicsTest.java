@@ -233,4 +233,26 @@ class TopicsTest {
         world.run(Duration.ofMinutes(3));
         assertThat(topics.getFirst().peers()).hasSize(2);
     }
+
+    @Test
+    void a_neighbour_that_has_stalled_holds_up_one_message_and_not_the_rest() {
+        Peer one = open();
+        Peer quick = open(one);
+        Peer stalled = open(one);
+        Topic source = Gossip.on(one).topic("news");
+        Gossip.on(quick).topic("news");
+        Gossip.on(stalled).topic("news");
+        assertThat(source.awaitPeers(2, SOON)).isTrue();
+        world.partition(List.of(List.of(one, quick), List.of(stalled)));
+
+        List<Sent> sent = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            sent.add(source.publish(new byte[60_000]).await(Duration.ofSeconds(5)).orElseThrow());
+        }
+        assertThat(sent.getLast().to()).containsExactly(quick.peerId());
+
+        world.heal();
+        world.run(SOON);
+        assertThat(source.publish("again").await(SOON).orElseThrow().to()).hasSize(2);
+    }
 }

@@ -1,5 +1,8 @@
 package dev.starling.cli.topic;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.starling.peer.Pending;
+import java.util.List;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Lines;
 import dev.starling.cli.frame.Problems;
@@ -20,16 +23,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The lines of an input as messages of a topic, none faster than the neighbours take them. */
 final class LineFeed {
+    /** How long the others are waited for when one has answered. */
+    private static final Duration OTHERS_WITHIN = Duration.ofSeconds(1);
+
     private final HostSession session;
     private final Topic topic;
     private final Duration timeout;
     private final Consumer<String> notes;
-    /** Who has been sent something. */
+    /** Who took the last line that anybody took. */
     private final Set<PeerId> sentTo = new LinkedHashSet<>();
 
     private long lines;
     private long unheard;
     private boolean alone;
+    private @Nullable Stuck stuck;
+
+    /** A line that none of these neighbours took in time. */
+    private record Stuck(Pending<Sent> line, List<PeerId> peers) {}
 
     LineFeed(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
         this.session = session;
@@ -65,14 +75,20 @@ final class LineFeed {
     }
 
     private void publish(String line) {
-        if (!somebodyIsThere()) {
+        if (!somebodyIsThere() || isStuck()) {
             unheard++;
             return;
         }
         try {
-            session.await("publish", () -> topic.publish(line).await(timeout))
-                    .map(Sent::to)
-                    .ifPresent(sentTo::addAll);
+            Pending<Sent> leaving = topic.publish(line);
+            Optional<Sent> sent = session.await("publish", () -> leaving.await(timeout));
+            if (sent.isPresent()) {
+                left(sent.get());
+            } else {
+                stuck = new Stuck(leaving, topic.peers());
+                notes.accept("nobody in the topic took a line " + TopicCommand.within(timeout)
+                        + "; further lines are lost until somebody does. Wait longer with --timeout");
+            }
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.TOO_LARGE) {
                 throw e;
@@ -80,6 +96,31 @@ final class LineFeed {
             unheard++;
             notes.accept("not published: " + e.getMessage());
         }
+    }
+
+    private void left(Sent sent) {
+        if (sent.to().isEmpty()) {
+            unheard++;
+            return;
+        }
+        for (PeerId peer : sentTo) {
+            if (!sent.to().contains(peer) && topic.peers().contains(peer)) {
+                notes.accept(peer + " does not keep up; it is not waited for and may miss lines");
+            }
+        }
+        sentTo.clear();
+        sentTo.addAll(sent.to());
+    }
+
+    /** Whether only those are there who still have not taken an earlier line. */
+    private boolean isStuck() {
+        Stuck last = stuck;
+        if (last != null && last.line.isDone()) {
+            stuck = null;
+            last.line.await(Duration.ZERO).ifPresent(this::left);
+            return false;
+        }
+        return last != null && last.peers.containsAll(topic.peers());
     }
 
     /** Waits for the first; who has waited in vain once does not wait for every line. */
@@ -104,6 +145,7 @@ final class LineFeed {
      * @throws CommandFailed when a line has reached nobody
      */
     void finish() {
+ if (isStuck()) { unheard++; }
         if (unheard > 0) {
             throw new CommandFailed(
                     unheard == lines
@@ -117,22 +159,36 @@ final class LineFeed {
         boolean arrived = session.await("arrival", this::isAnswered);
         if (!arrived) {
             throw new CommandFailed(
-                    "whoever was sent the messages was gone before he can have had them; publish again");
+                    "none of those who were sent the messages answers, so they may not have arrived; publish again");
         }
     }
 
     /** A ping goes the same way behind the messages: once it is answered they are there. */
     private boolean isAnswered() {
-        for (Connection connection : session.peer().connections()) {
-            if (sentTo.contains(connection.remote())) {
+        List<Connection> asked = session.peer().connections().stream()
+                .filter(connection -> sentTo.contains(connection.remote()))
+                .toList();
+        Pending<Boolean> first = session.world().pending();
+        Pending<Boolean> all = session.world().pending();
+        AtomicInteger open = new AtomicInteger(asked.size());
+        for (Connection connection : asked) {
+            session.world().spawn("arrival", () -> {
                 try {
                     connection.ping(timeout);
-                    return true;
+                    first.complete(true);
                 } catch (PeerException gone) {
                     // Another one may have them.
                 }
-            }
+                if (open.decrementAndGet() == 0) {
+                    first.complete(false);
+                    all.complete(true);
+                }
+            });
         }
-        return false;
+        boolean answered = !asked.isEmpty() && first.await(timeout).orElse(false);
+        if (answered) {
+            all.await(OTHERS_WITHIN);
+        }
+        return answered;
     }
 }
