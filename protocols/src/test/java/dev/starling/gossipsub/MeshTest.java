@@ -242,4 +242,18 @@ class MeshTest {
         assertThat(one.machine.mesh(GossipNet.TOPIC)).isEmpty();
         assertThat(other.texts()).containsExactly("to you");
     }
+
+    @Test
+    void a_graft_within_ten_seconds_of_the_prune_counts_double() {
+        Node host = net.node();
+        host.join();
+        Node other = stranger(host, true);
+        subscribe(host, other);
+        prune(host, other, 60);
+
+        graft(host, other);
+
+        assertThat(host.machine.mesh(GossipNet.TOPIC)).isEmpty();
+        assertThat(host.machine.scores().get(other.id)).as("misdeeds are squared").isEqualTo(-40.0);
+    }
 }
