@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
  * <pre>{@code
  * Dht dht = Dht.on(peer);
  * dht.provide(cid.hash()).await(Duration.ofMinutes(1));
- * for (KadPeer provider : dht.providers(cid.hash(), 5).await(Duration.ofMinutes(1))) { … }
+ * for (KadPeer provider : dht.providers(cid.hash()).await(Duration.ofMinutes(1))) { … }
  * }</pre>
  *
  * Peers to begin with are those that the peer is connected with: {@code PeerOptions.bootstrap}. From then on {@link Peer#open(PeerId,
@@ -112,7 +112,15 @@ public final class Dht {
     }
 
     /**
-     * Who has what the hash names; each is told at once, too ({@link KadNews.Provider}).
+     * Who is said to have what the hash names, by all members around its key: false providers do not hide a true one. Each is told at
+     * once ({@link KadNews.Provider}), and again where it is named at other addresses; cancel the search when one has served you.
+     */
+    public Quest<List<KadPeer>> providers(Multihash content) {
+        return membership.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
+    }
+
+    /**
+     * The first who are named. Quicker, but one member who lies can name them all.
      *
      * @param enough so many end the search
      */

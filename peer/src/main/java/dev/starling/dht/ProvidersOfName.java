@@ -1,5 +1,6 @@
 package dev.starling.dht;
 
+import java.util.ArrayList;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
@@ -27,7 +28,8 @@ final class ProvidersOfName implements Discovery {
     /** The latest are named first, and some members tell addresses for no longer. */
     private static final long TELL_AGAIN_NS = 1800 * SECOND;
 
-    private static final int ENOUGH = 10;
+    private static final int FIRST = 10;
+    private static final int LAST = 4;
 
     private static final class Common {
         final Bytes key;
@@ -60,16 +62,29 @@ final class ProvidersOfName implements Discovery {
         if (nowNs >= common.lookNs) {
             common.lookNs = nowNs + common.pauseNs;
             common.pauseNs = Math.min(2 * common.pauseNs, LONGEST_PAUSE_NS);
-            membership.begin(
-                    new KadWish.FindProviders(common.key, ENOUGH),
-                    news -> {
-                        if (news instanceof KadNews.Provider(KadPeer peer)) {
-                            membership.learned(peer);
-                            found.accept(peer.id());
-                        }
-                    },
-                    KadNews.Done::peers);
+            search(common.key, peer -> {
+                membership.learned(peer);
+                found.accept(peer.id());
+            });
         }
+    }
+
+    /** Takes the first who are named, and the last: where liars crowd a key, the members around them are heard last. */
+    private void search(Bytes key, Consumer<KadPeer> take) {
+        List<KadPeer> named = new ArrayList<>();
+        membership.begin(
+                new KadWish.FindProviders(key),
+                news -> {
+                    if (news instanceof KadNews.Provider(KadPeer peer)) {
+                        named.add(peer);
+                        if (named.size() <= FIRST) {
+                            take.accept(peer);
+                        }
+                    } else if (news instanceof KadNews.Done) {
+                        named.stream().skip(Math.max(FIRST, named.size() - LAST)).forEach(take);
+                    }
+                },
+                KadNews.Done::peers);
     }
 
     /** Again where we are reached elsewhere, and before the others stop telling addresses. */

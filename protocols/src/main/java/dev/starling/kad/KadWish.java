@@ -14,9 +14,17 @@ public sealed interface KadWish {
     /**
      * Who has what the multihash names.
      *
-     * @param enough so many end the search
+     * @param enough so many end the search, whoever names them
      */
-    record FindProviders(Bytes multihash, int enough) implements KadWish {}
+    record FindProviders(Bytes multihash, int enough) implements KadWish {
+        /** No number is enough. */
+        static final int ALL = Integer.MAX_VALUE;
+
+        /** Hears everybody around the key, so that those who name false providers cannot end the search. */
+        public FindProviders(Bytes multihash) {
+            this(multihash, ALL);
+        }
+    }
 
     /** A value that the network is to keep. */
     record Put(Bytes key, Bytes value) implements KadWish {}

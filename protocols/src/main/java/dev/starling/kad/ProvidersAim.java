@@ -1,5 +1,7 @@
 package dev.starling.kad;
 
+import java.util.stream.Stream;
+import java.util.Collections;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadMessage;
@@ -12,6 +14,9 @@ import java.util.function.UnaryOperator;
 
 /** Who has what a multihash names. */
 final class ProvidersAim implements Aim {
+    /** So many more are taken of each member where all are heard. */
+    private static final int OF_ONE_MEMBER = 20;
+
     private final Bytes multihash;
     private final int enough;
     private final PeerId self;
@@ -33,13 +38,16 @@ final class ProvidersAim implements Aim {
 
     @Override
     public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
+        int share = enough == KadWish.FindProviders.ALL ? OF_ONE_MEMBER : enough;
         for (KadPeer told : answer.providers()) {
             KadPeer provider = reachable.apply(told);
             KadPeer known = found.get(provider.id());
+            // Whoever named it first may have lied about where it is.
             boolean news = known == null
-                    || (known.addresses().isEmpty() && !provider.addresses().isEmpty());
-            if (news && found.size() < enough && !provider.id().equals(self)) {
-                found.put(provider.id(), provider);
+                    || (!provider.addresses().isEmpty() && Collections.disjoint(known.addresses(), provider.addresses()));
+            if (news && share > 0 && found.size() < enough && !provider.id().equals(self)) {
+                share--;
+                found.merge(provider.id(), provider, ProvidersAim::atBoth);
                 tell.accept(new KadNews.Provider(provider));
             }
         }
@@ -52,5 +60,9 @@ final class ProvidersAim implements Aim {
                 ? new KadNews.Failed(
                         KadNews.Reason.NOT_FOUND, "none of the " + asked + " peers that were asked knows who has it")
                 : new KadNews.Done(List.copyOf(found.values()), asked);
+    }
+
+    private static KadPeer atBoth(KadPeer earlier, KadPeer later) {
+        return new KadPeer(later.id(), Stream.concat(later.addresses().stream(), earlier.addresses().stream()).toList());
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.kad;
 
+import java.util.function.UnaryOperator;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -104,6 +105,9 @@ final class Town {
         final List<KadMessage> asked = new ArrayList<>();
         final List<Left> left = new ArrayList<>();
         boolean dead;
+        /** What it makes of its honest answers. */
+        UnaryOperator<KadMessage> says = UnaryOperator.identity();
+
         private long tickNs = NEVER;
         private long next;
 
@@ -148,7 +152,7 @@ final class Town {
         public void out(KadOutput output) {
             switch (output) {
                 case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> ask(number, to, question);
-                case KadOutput.Answer(long token, KadMessage answer) -> answered(token, Optional.of(answer), false);
+                case KadOutput.Answer(long token, KadMessage answer) -> answered(token, Optional.of(says.apply(answer)), false);
                 case KadOutput.NoAnswer(long token, boolean refused) -> answered(token, Optional.empty(), refused);
                 case KadOutput.Tell(long quest, KadNews told) -> news.add(told);
                 case KadOutput.Keep(Left something) -> left.add(something);

@@ -1,5 +1,7 @@
 package dev.starling.cli.find;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.starling.dht.Quest;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -49,8 +51,8 @@ public final class FindCommand extends CliCommand {
             names = {"-n", "--count"},
             paramLabel = "N",
             order = 12,
-            description = "So many who have the content are enough. Default: 20.")
-    private int count = 20;
+            description = "End with the first N who are said to have the content. Default: hear all.")
+    private @Nullable Integer count;
 
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
@@ -68,7 +70,7 @@ public final class FindCommand extends CliCommand {
         if (what == null) {
             throw usage("what to find? Say a peer id (12D3Koo…), a CID (bafy…) or a name (/ipns/k51…)");
         }
-        if (count < 1) {
+        if (count != null && count < 1) {
             throw usage("--count is at least 1, not " + count);
         }
         try (NetworkSession session =
@@ -96,11 +98,20 @@ public final class FindCommand extends CliCommand {
     }
 
     private void content(NetworkSession session, Cid cid, Console console) {
-        session.await(session.dht().providers(cid.hash(), count).onNews(news -> {
+        Quest<List<KadPeer>> search = count == null ? session.dht().providers(cid.hash()) : session.dht().providers(cid.hash(), count);
+        AtomicBoolean any = new AtomicBoolean();
+        search.onNews(news -> {
             if (news instanceof KadNews.Provider(KadPeer provider)) {
+                any.set(true);
                 tell("provider", provider, console);
             }
-        }));
+        });
+        if (session.inTime(search).isEmpty()) {
+            if (!any.get()) {
+                throw session.tooLate();
+            }
+            console.note("not all members were heard in time, so there may be more; wait longer with --timeout");
+        }
     }
 
     private static void tell(String event, KadPeer peer, Console console) {

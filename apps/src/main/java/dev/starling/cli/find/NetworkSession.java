@@ -1,5 +1,6 @@
 package dev.starling.cli.find;
 
+import java.util.Optional;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -92,12 +93,20 @@ final class NetworkSession implements AutoCloseable {
      * @throws CommandFailed with the reason where nothing does
      */
     <T> T await(Quest<T> quest) {
+        return inTime(quest).orElseThrow(this::tooLate);
+    }
+
+    CommandFailed tooLate() {
+        return new CommandFailed("nothing was found within " + Durations.text(within) + "; wait longer with --timeout");
+    }
+
+    /** What comes of it; empty when the time is over first. */
+    <T> Optional<T> inTime(Quest<T> quest) {
         try {
-            return session.await("search", () -> quest.await(within));
+            return Optional.of(session.await("search", () -> quest.await(within)));
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TIMEOUT) {
-                throw new CommandFailed(
-                        "nothing was found within " + Durations.text(within) + "; wait longer with --timeout");
+return Optional.empty();
             }
             throw e;
         }
