@@ -29,7 +29,20 @@ final class TopicNet implements OverlayNet {
 
     private record Member(Peer peer, Gossip gossip, Topic topic) {}
 
-    private record Round(int source, Arrivals arrivals, Path path) {}
+    private record Round(int source, Arrivals arrivals, Path path, Map<Integer, Integer> cameBy) {
+        Round(int source, Arrivals arrivals, Path path) {
+            this(source, arrivals, path, new ConcurrentHashMap<>());
+        }
+
+        /** Messages carry no count, so the way is followed back. */
+        int hops(int to) {
+            int hops = 0;
+            for (Integer at = cameBy.get(to); at != null && hops < cameBy.size(); at = cameBy.get(at)) {
+                hops++;
+            }
+            return hops;
+        }
+    }
 
     private final World world;
     private final Traffic traffic;
@@ -64,7 +77,10 @@ final class TopicNet implements OverlayNet {
         if (round != null) {
             long nowNs = world.elapsed().toNanos();
             round.arrivals.note(number, nowNs - round.path.beganNs, /* hops= */ 0);
-            hosts.number(message.via()).ifPresent(via -> round.path.step(nowNs, via, number, 0, 0));
+            hosts.number(message.via()).ifPresent(via -> {
+                round.cameBy.put(number, via);
+                round.path.step(nowNs, via, number, round.hops(number), 0);
+            });
         }
     }
 
@@ -140,7 +156,9 @@ final class TopicNet implements OverlayNet {
                 .filter(number -> hosts.mayTalk(last.source, number))
                 .count();
         int reached = (int) others.stream().filter(last.arrivals::has).count();
-        return last.arrivals.reach(others.size(), possible, reached);
+        Reach timed = last.arrivals.reach(others.size(), possible, reached);
+        int hops = others.stream().mapToInt(last::hops).max().orElse(0);
+        return new Reach(others.size(), possible, reached, hops, timed.latencyMsP50(), timed.latencyMsMax());
     }
 
     @Override
@@ -177,7 +195,8 @@ final class TopicNet implements OverlayNet {
         int all = hosts.opened();
         hosts.numbers().forEach(number -> nodes.add(node(number, all, false, scores)));
         hosts.hostile().forEach(number -> nodes.add(node(number, all, true, scores)));
-        return new Scene(nodes, List.copyOf(mesh), List.of(last.path.walk()), hosts.cut());
+        return new Scene(
+                nodes, List.copyOf(mesh), last.source < 0 ? List.of() : List.of(last.path.walk()), hosts.cut());
     }
 
     private static Node node(int number, int all, boolean hostile, Map<Integer, List<Double>> scores) {

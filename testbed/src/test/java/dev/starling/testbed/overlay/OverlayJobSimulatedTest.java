@@ -50,6 +50,7 @@ class OverlayJobSimulatedTest {
         assertThat(summary.losses().getFirst().healed()).isBetween(0, 2);
         assertThat(rounds.getLast().wanted()).isEqualTo(summary.alive() - 1);
         assertThat(summary.alive()).isEqualTo(victims.equals("root") ? 9 : 7);
+        assertThat(rounds.getFirst().hopsMax()).isPositive();
         // Nobody was left with fewer links than before.
         assertThat(rounds.getLast().linksMean()).isGreaterThan(3);
         assertThat(summary.ok()).isTrue();
