@@ -238,4 +238,11 @@ final class DhtTest {
                 .hasMessageContaining("listener threw");
         assertThat(dht.closest(CONTENT.bytes()).await(SOON)).hasSize(1);
     }
+
+    @Test
+    void the_first_host_serves_within_seconds_of_its_first_visitor() {
+        Dht.on(seed);
+        Dht visitor = Dht.on(joining(), DhtOptions.open().mode(Mode.CLIENT));
+        assertThat(visitor.awaitMembers(1, Duration.ofSeconds(8))).isTrue();
+    }
 }
