@@ -1,6 +1,5 @@
 package dev.starling.dht;
 
-import java.util.ArrayList;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
@@ -10,6 +9,7 @@ import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.topics.Discovery;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,9 @@ final class ProvidersOfName implements Discovery {
                             take.accept(peer);
                         }
                     } else if (news instanceof KadNews.Done) {
-                        named.stream().skip(Math.max(FIRST, named.size() - LAST)).forEach(take);
+                        named.stream()
+                                .skip(Math.max(FIRST, named.size() - LAST))
+                                .forEach(take);
                     }
                 },
                 KadNews.Done::peers);

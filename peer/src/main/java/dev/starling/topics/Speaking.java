@@ -1,9 +1,9 @@
 package dev.starling.topics;
 
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipOutput.Weight;
 import dev.starling.gossipsub.GossipVersion;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;

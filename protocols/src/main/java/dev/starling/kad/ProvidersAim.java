@@ -1,16 +1,16 @@
 package dev.starling.kad;
 
-import java.util.stream.Stream;
-import java.util.Collections;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Who has what a multihash names. */
 final class ProvidersAim implements Aim {
@@ -44,7 +44,8 @@ final class ProvidersAim implements Aim {
             KadPeer known = found.get(provider.id());
             // Whoever named it first may have lied about where it is.
             boolean news = known == null
-                    || (!provider.addresses().isEmpty() && Collections.disjoint(known.addresses(), provider.addresses()));
+                    || (!provider.addresses().isEmpty()
+                            && Collections.disjoint(known.addresses(), provider.addresses()));
             if (news && share > 0 && found.size() < enough && !provider.id().equals(self)) {
                 share--;
                 found.merge(provider.id(), provider, ProvidersAim::atBoth);
@@ -63,6 +64,9 @@ final class ProvidersAim implements Aim {
     }
 
     private static KadPeer atBoth(KadPeer earlier, KadPeer later) {
-        return new KadPeer(later.id(), Stream.concat(later.addresses().stream(), earlier.addresses().stream()).toList());
+        return new KadPeer(
+                later.id(),
+                Stream.concat(later.addresses().stream(), earlier.addresses().stream())
+                        .toList());
     }
 }

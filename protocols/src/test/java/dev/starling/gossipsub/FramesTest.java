@@ -17,7 +17,8 @@ final class FramesTest {
     private final Frames frames = Frames.reading(GossipVersion.newestFirst().getFirst(), 2, () -> out.add("too long"));
 
     private void comes(String hex) {
-        frames.handle(new LayerInput.FromBelow(ByteBuffer.wrap(Bytes.fromHex(hex).shared())), new TestEnv<>(0, out::add));
+        frames.handle(
+                new LayerInput.FromBelow(ByteBuffer.wrap(Bytes.fromHex(hex).shared())), new TestEnv<>(0, out::add));
     }
 
     @Test

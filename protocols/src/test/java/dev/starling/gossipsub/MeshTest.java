@@ -254,6 +254,8 @@ class MeshTest {
         graft(host, other);
 
         assertThat(host.machine.mesh(GossipNet.TOPIC)).isEmpty();
-        assertThat(host.machine.scores().get(other.id)).as("misdeeds are squared").isEqualTo(-40.0);
+        assertThat(host.machine.scores().get(other.id))
+                .as("misdeeds are squared")
+                .isEqualTo(-40.0);
     }
 }

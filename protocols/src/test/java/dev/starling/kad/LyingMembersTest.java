@@ -32,7 +32,11 @@ final class LyingMembersTest {
             List<KadPeer> named = new ArrayList<>(List.of(new KadPeer(provider.peer.id(), liar.peer.addresses())));
             LongStream.range(100 * number, 100 * number + 100)
                     .forEach(made -> named.add(new KadPeer(Town.id(made), liar.peer.addresses())));
-            liar.says = honest -> new KadMessage(honest.type(), honest.key(), Optional.empty(), gang,
+            liar.says = honest -> new KadMessage(
+                    honest.type(),
+                    honest.key(),
+                    Optional.empty(),
+                    gang,
                     honest.type() == KadMessage.Type.GET_PROVIDERS ? named : List.of());
             liar.give(new KadInput.Known(List.of(town.citizen(gang.size()).peer)));
         }

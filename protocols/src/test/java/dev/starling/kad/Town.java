@@ -1,6 +1,5 @@
 package dev.starling.kad;
 
-import java.util.function.UnaryOperator;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** Some members of a network who reach each other in 20 ms; whoever is dead does not answer within five seconds. */
@@ -152,7 +152,8 @@ final class Town {
         public void out(KadOutput output) {
             switch (output) {
                 case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> ask(number, to, question);
-                case KadOutput.Answer(long token, KadMessage answer) -> answered(token, Optional.of(says.apply(answer)), false);
+                case KadOutput.Answer(long token, KadMessage answer) ->
+                    answered(token, Optional.of(says.apply(answer)), false);
                 case KadOutput.NoAnswer(long token, boolean refused) -> answered(token, Optional.empty(), refused);
                 case KadOutput.Tell(long quest, KadNews told) -> news.add(told);
                 case KadOutput.Keep(Left something) -> left.add(something);

@@ -247,7 +247,9 @@ class TopicsTest {
 
         List<Sent> sent = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            sent.add(source.publish(new byte[60_000]).await(Duration.ofSeconds(5)).orElseThrow());
+            sent.add(source.publish(new byte[60_000])
+                    .await(Duration.ofSeconds(5))
+                    .orElseThrow());
         }
         assertThat(sent.getLast().to()).containsExactly(quick.peerId());
 

@@ -1,7 +1,5 @@
 package dev.starling.cli.find;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.starling.dht.Quest;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -11,11 +9,13 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.HostSettings;
 import dev.starling.dht.DhtOptions.Mode;
+import dev.starling.dht.Quest;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.wire.KadPeer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -98,7 +98,9 @@ public final class FindCommand extends CliCommand {
     }
 
     private void content(NetworkSession session, Cid cid, Console console) {
-        Quest<List<KadPeer>> search = count == null ? session.dht().providers(cid.hash()) : session.dht().providers(cid.hash(), count);
+        Quest<List<KadPeer>> search = count == null
+                ? session.dht().providers(cid.hash())
+                : session.dht().providers(cid.hash(), count);
         AtomicBoolean any = new AtomicBoolean();
         search.onNews(news -> {
             if (news instanceof KadNews.Provider(KadPeer provider)) {

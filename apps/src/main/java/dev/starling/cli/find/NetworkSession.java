@@ -1,6 +1,5 @@
 package dev.starling.cli.find;
 
-import java.util.Optional;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -16,6 +15,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** One command's host that has joined the network. */
@@ -106,7 +106,7 @@ final class NetworkSession implements AutoCloseable {
             return Optional.of(session.await("search", () -> quest.await(within)));
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TIMEOUT) {
-return Optional.empty();
+                return Optional.empty();
             }
             throw e;
         }

@@ -1,8 +1,5 @@
 package dev.starling.cli.topic;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.starling.peer.Pending;
-import java.util.List;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Lines;
 import dev.starling.cli.frame.Problems;
@@ -10,14 +7,17 @@ import dev.starling.cli.peer.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.topics.Sent;
 import dev.starling.topics.Topic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +145,9 @@ final class LineFeed {
      * @throws CommandFailed when a line has reached nobody
      */
     void finish() {
- if (isStuck()) { unheard++; }
+        if (isStuck()) {
+            unheard++;
+        }
         if (unheard > 0) {
             throw new CommandFailed(
                     unheard == lines

@@ -16,9 +16,13 @@ final class KadStreamTest {
     @Test
     void a_huge_padded_or_endless_length_ends_the_stream_of_either_side() {
         for (String hex : List.of("ffffffffffffffff3f", "8100", "ff".repeat(20))) {
-            for (KadStream stream : List.of(KadStream.serving(), KadStream.asking(KadMessage.Type.FIND_NODE, ByteBuffer.allocate(0)))) {
+            for (KadStream stream :
+                    List.of(KadStream.serving(), KadStream.asking(KadMessage.Type.FIND_NODE, ByteBuffer.allocate(0)))) {
                 List<Object> out = new ArrayList<>();
-                stream.handle(new LayerInput.FromBelow(ByteBuffer.wrap(Bytes.fromHex(hex).shared())), new TestEnv<>(0, out::add));
+                stream.handle(
+                        new LayerInput.FromBelow(
+                                ByteBuffer.wrap(Bytes.fromHex(hex).shared())),
+                        new TestEnv<>(0, out::add));
                 assertThat(out).as(hex).singleElement().isInstanceOf(LayerOutput.Fail.class);
             }
         }
