@@ -24,6 +24,8 @@ public final class OverlayJob implements AutoCloseable {
     private static final long PAINTED_NS = 100_000_000;
     private static final int PAINTING = 20;
 
+    private static final long PAUSE_NS_MAX = 2_000_000_000L;
+
     private final World world;
     private OverlaySettings settings;
     private final Progress progress;
@@ -289,7 +291,12 @@ public final class OverlayJob implements AutoCloseable {
         }
         present.sees(picture());
         long endedNs = System.nanoTime();
-        paintNs = endedNs + Math.max(PAINTED_NS, PAINTING * (endedNs - beganNs));
+        paintNs = endedNs + pauseNs(endedNs - beganNs);
+    }
+
+    /** Pictures get a small share of the time, but one that had to wait for busy peers does not freeze the page. */
+    static long pauseNs(long tookNs) {
+        return Math.clamp(PAINTING * tookNs, PAINTED_NS, Math.max(PAUSE_NS_MAX, tookNs));
     }
 
     /** As it is now. */

@@ -79,7 +79,7 @@ final class TopicNet implements OverlayNet {
             round.arrivals.note(number, nowNs - round.path.beganNs, /* hops= */ 0);
             hosts.number(message.via()).ifPresent(via -> {
                 round.cameBy.put(number, via);
-                round.path.step(nowNs, via, number, round.hops(number), 0);
+                round.path.step(nowNs, via, number, 0, 0);
             });
         }
     }

@@ -73,4 +73,9 @@ class OverlaySceneTest {
             assertThat(picture.rounds()).hasSize(3);
         }
     }
+
+    @Test
+    void a_picture_that_took_a_second_is_followed_by_the_next_after_two() {
+        assertThat(OverlayJob.pauseNs(1_000_000_000L)).isEqualTo(2_000_000_000L);
+    }
 }
