@@ -417,6 +417,10 @@ document.querySelectorAll('[data-close]').forEach(button => button.addEventListe
 
 /** The message of this round with its way, to be compared with others. */
 $('keep').addEventListener('click', () => {
+  if (!current()) {
+    toast('There is no message yet.', false);
+    return;
+  }
   keep(ofOverlay(now, current()));
   toast('Kept. Compare it with another one.');
 });
