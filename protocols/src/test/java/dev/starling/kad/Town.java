@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** Some members of a network who reach each other in 20 ms; whoever is dead does not answer within five seconds. */
@@ -104,6 +105,9 @@ final class Town {
         final List<KadMessage> asked = new ArrayList<>();
         final List<Left> left = new ArrayList<>();
         boolean dead;
+        /** What it makes of its honest answers. */
+        UnaryOperator<KadMessage> says = UnaryOperator.identity();
+
         private long tickNs = NEVER;
         private long next;
 
@@ -148,7 +152,8 @@ final class Town {
         public void out(KadOutput output) {
             switch (output) {
                 case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> ask(number, to, question);
-                case KadOutput.Answer(long token, KadMessage answer) -> answered(token, Optional.of(answer), false);
+                case KadOutput.Answer(long token, KadMessage answer) ->
+                    answered(token, Optional.of(says.apply(answer)), false);
                 case KadOutput.NoAnswer(long token, boolean refused) -> answered(token, Optional.empty(), refused);
                 case KadOutput.Tell(long quest, KadNews told) -> news.add(told);
                 case KadOutput.Keep(Left something) -> left.add(something);
