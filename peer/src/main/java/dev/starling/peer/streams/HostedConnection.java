@@ -161,8 +161,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private void flush() {
         flushAsked = false;
         outflow.flush();
-        // A link with streams of its own finds out only now that something has to wait, and for how long.
-        alarm.look();
+        alarm.look(); // A link with streams of its own finds out only now that something has to wait.
     }
 
     @Override
