@@ -163,7 +163,7 @@ class OverlayJobSimulatedTest {
             }
         }
         OverlayPicture.Walk walk = seen.getLast().walks().stream()
-                .filter(one -> !one.steps().isEmpty())
+                .filter(one -> one.done() && !one.steps().isEmpty())
                 .findFirst()
                 .orElseThrow();
         assertThat(walk.outcome()).contains("found");
