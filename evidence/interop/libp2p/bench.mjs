@@ -24,8 +24,9 @@ const BYTES = Number(args.mib) * (1 << 20)
 const LONG_MS = 600_000
 const CLOCK_TICKS = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
 const STAT_UTIME = 11 // fields of /proc/PID/stat behind the command's name: utime, stime
-// js-libp2p's QUIC server refuses all others once it has had some 200 connections: each measurement has a new one.
-const HANDSHAKES = args.transport === 'quic' ? 12 : 1000
+// js-libp2p's QUIC server refuses connections after some 150 in quick succession, and takes them again after a rest.
+const HANDSHAKES = args.transport === 'quic' ? 100 : 1000
+const REST_MS = 5000
 const STREAMS = 10_000
 const IDLE_STREAMS = 10_000
 const PINGS = 5000
@@ -66,6 +67,7 @@ async function idle (pair) {
 }
 
 async function handshakes (pair, dialers) {
+  if (args.transport === 'quic' && pair.server.kind === 'js') await new Promise(resolve => setTimeout(resolve, REST_MS))
   const { result, client, server } = await used(pair, () =>
     pair.client.call('handshakes', { addr: pair.server.address(args.transport), count: HANDSHAKES, dialers }, LONG_MS))
   const ms = seconds => seconds * 1000 / result.count
@@ -157,7 +159,6 @@ async function measure (security) {
     if (!args.only.split(',').some(part => name.includes(part))) continue
     // Over QUIC a connection has as many streams as the other side permits, which are fewer.
     if (alone && (!pairs.starling || args.transport === 'quic')) continue
-    if (args.transport === 'quic' && name.startsWith('connections')) pairs.js = await connected(js, security)
     const asked = Object.entries(pairs).filter(([kind]) => !alone || kind === 'starling')
     const runs = Object.fromEntries(asked.map(([kind, pair]) => [kind, () => run(pair)]))
     if (yardstick && pairs.starling && args.transport !== 'quic') runs.bare = () => yardstick(pairs.starling, security)
