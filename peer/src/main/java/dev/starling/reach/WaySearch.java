@@ -269,6 +269,8 @@ final class WaySearch implements StreamUse.Result<Boolean> {
             host().apart("starling-way", this::closeSockets);
             connection.loop().execute(() -> {
                 OpenedStream open = stream;
+                // The machine runs on until its sockets are closed, and may still have something to say.
+                stream = null;
                 if (open != null) {
                     open.finish();
                 }

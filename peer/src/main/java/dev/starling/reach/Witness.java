@@ -149,6 +149,8 @@ final class Witness {
                 // After what was asked before on the same connection: to be connected with this peer.
                 home().execute(() -> connection.loop().execute(() -> {
                     OpenedStream open = stream;
+                    // One answer ends the stream, however many questions come.
+                    stream = null;
                     if (open != null) {
                         answer(open, Bytes.wrap(question));
                     }
