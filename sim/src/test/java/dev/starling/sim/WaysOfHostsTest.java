@@ -87,6 +87,17 @@ final class WaysOfHostsTest {
     }
 
     @Test
+    void a_relay_that_is_asked_twice_on_one_stream_answers_once() {
+        Peer relay = relay(new RelayService(LIMITS));
+        Peer asker = world.peer(options -> options.srp(false));
+        try (var stream = asker.open(relay.addresses().getFirst(), "/starling/witness/1.0.0")) {
+            stream.write(new byte[] {0, 0});
+            byte[] answer = stream.readAll(100);
+            assertThat(answer).hasSize(1 + answer[0]);
+        }
+    }
+
+    @Test
     void with_a_relay_of_others_hole_punching_alone_brings_them_together() {
         assertThat(meet(NatKind.PRC, NatKind.PRC, new PlainRelay())).isEqualTo(Paths.Way.PUNCHED);
     }
