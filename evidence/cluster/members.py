@@ -1,5 +1,5 @@
 """The checks of ./run."""
-import json, os, shutil, signal, subprocess, sys, tempfile, time
+import itertools, json, os, shutil, signal, subprocess, sys, tempfile, time
 
 STARLING = os.environ['STARLING']
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
@@ -28,12 +28,18 @@ def expect(true, what):
         raise AssertionError(what)
 
 
+def expect_same(alone, together):
+    for number, (one, other) in enumerate(itertools.zip_longest(alone.splitlines(True), together.splitlines(True)), 1):
+        expect(one == other, f'line {number} is {other!r}, and alone {one!r}')
+
+
 def equal():
     first = member()
     second = member('--cluster', first.address)
     alone, both = say(*SWEEP), say(*SWEEP, '--cluster', second.address)
     expect('2 members lend 2 threads' in both.stderr, both.stderr)
-    expect(alone.returncode == 0 and alone.stdout == both.stdout, 'other results than alone')
+    expect(alone.returncode == 0, alone.stderr)
+    expect_same(alone.stdout, both.stdout)
     return f'{len(alone.stdout)} bytes'
 
 
@@ -41,14 +47,15 @@ def killed():
     first = member()
     second = member('--cluster', first.address)
     alone = say(*SWEEP)
+    # Unbuffered, since communicate() reads the pipe itself and would miss what readline() has read ahead.
     sweep = subprocess.Popen([STARLING, *SWEEP, '--cluster', first.address], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                             stderr=subprocess.PIPE, text=True)
+                             stderr=subprocess.PIPE, bufsize=0)
     running.append(sweep)
     lines = [sweep.stdout.readline() for _ in range(10)]
     second.kill()
     rest, notes = sweep.communicate(timeout=PATIENCE)
-    expect(f'the member at {second.address} has gone; its runs are done by others' in notes, notes)
-    expect(''.join(lines) + rest == alone.stdout, 'other results than alone')
+    expect(f'the member at {second.address} has gone; its runs are done by others' in notes.decode(), notes.decode())
+    expect_same(alone.stdout, b''.join([*lines, rest]).decode())
     return 'after 10 of 60 runs'
 
 
