@@ -15,18 +15,13 @@ import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
-import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.WantedStreams.Wanted;
 import dev.starling.peer.streams.buffer.Backlog;
 import dev.starling.peer.streams.share.Shares;
-import dev.starling.peer.streams.share.StreamMemory;
-import dev.starling.peer.streams.share.StreamShares;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
-import dev.starling.resources.Reserved;
-import dev.starling.resources.StreamScope;
 import dev.starling.secure.Secured;
 import dev.starling.swarm.ConnectionInput;
 import dev.starling.swarm.ConnectionMachine;
@@ -39,9 +34,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,17 +53,13 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final Departure departure;
     /** What the machine is to be given after what it is busy with. */
     private final Backlog<ConnectionInput> later = new Backlog<>();
-    /** Streams whose readers are to be told of what came. */
-    private final Backlog<HostedStream> untold = new Backlog<>();
 
-    private final StreamUsers users = new StreamUsers();
-    private final WantedStreams wanted = new WantedStreams();
-    private final StreamShares shares = new StreamShares();
+    private final ConnectionStreams streams;
     private final SelfTold selfTold;
     private final OtherSide other;
     private volatile @Nullable Secured secured;
     private volatile String muxer = "";
-    private volatile int streams;
+
     private volatile boolean open = true;
     private volatile boolean over;
     private final AtomicBoolean useTold = new AtomicBoolean();
@@ -92,8 +80,11 @@ final class HostedConnection implements HostConnection, LinkHandler {
         outflow = new Outflow(link);
         ConnectionSetup own = new ConnectionSetup(
                 setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
-        machine = link instanceof SecuredLink secure ? secure.connection(own) : new ConnectionMachine(own, shares);
-        departure = new Departure(this, machine, users);
+        streams = new ConnectionStreams(this, later::add, () -> fate.used(this));
+        machine = link instanceof SecuredLink secure
+                ? secure.connection(own)
+                : new ConnectionMachine(own, streams.shares);
+        departure = new Departure(this, machine, streams.users);
         env = new LoopEnv<>(link.loop(), this::out);
         alarm = new Alarm(link.loop(), machine::deadlineNs, () -> give(new ConnectionInput.Tick()));
         other = new OtherSide(host.waitPoint());
@@ -115,7 +106,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     /** Begins the upgrade. */
     void begin(ConnectionScope scope) {
-        shares.begin(scope);
+        streams.shares.begin(scope);
         give(new ConnectionInput.Begin());
         give(new ConnectionInput.Room(Outflow.UNSENT_BYTES_MAX));
         link.reading(true);
@@ -145,9 +136,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     void forget(long stream) {
-        users.remove(stream);
-        shares.release(stream);
-        count();
+        streams.forget(stream);
     }
 
     /** Lets leave what was written, once for all that happens in this turn of the loop. */
@@ -174,21 +163,15 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public void pause() {
         inBatch = false;
-        tellReaders();
+        streams.tellReaders();
         flush();
     }
 
     /** Tells a stream's readers once all that the link has at present was handed over. */
     void tellAtPause(HostedStream stream) {
-        untold.add(stream);
+        streams.tellLater(stream);
         if (!inBatch) {
-            loop().execute(this::tellReaders);
-        }
-    }
-
-    private void tellReaders() {
-        for (HostedStream next = untold.poll(); next != null; next = untold.poll()) {
-            next.tellReader();
+            loop().execute(streams::tellReaders);
         }
     }
 
@@ -223,23 +206,29 @@ final class HostedConnection implements HostConnection, LinkHandler {
             case ConnectionOutput.Ready(Secured channel, String id) -> {
                 secured = channel;
                 muxer = id;
-                Optional<Refusal> refusal = shares.proven(channel.remoteId());
+                Optional<Refusal> refusal = streams.shares.proven(channel.remoteId());
                 if (refusal.isPresent()) {
                     abort(Shares.CODE, refusal.get().reason());
                 } else {
                     fate.secured(this);
                 }
             }
-            case ConnectionOutput.Opened(long token, long stream, String protocol) -> opened(token, stream, protocol);
-            case ConnectionOutput.Refused(long token, String code, String reason) -> wanted.refuse(token, code, reason);
-            case ConnectionOutput.Accepted(long stream, String protocol) -> accepted(stream, protocol);
-            case ConnectionOutput.Data(long stream, ByteBuffer data) -> data(stream, data);
-            case ConnectionOutput.Finished(long stream) -> use(stream, StreamUser::finished);
-            case ConnectionOutput.WasReset(long stream, String code) -> use(stream, user -> user.wasReset(code));
-            case ConnectionOutput.Writable(long stream, int bytes) -> use(stream, user -> user.writable(bytes));
+            case ConnectionOutput.Opened(long token, long stream, String protocol) ->
+                streams.opened(token, stream, protocol);
+            case ConnectionOutput.Refused(long token, String code, String reason) ->
+                streams.refused(token, code, reason);
+            case ConnectionOutput.Accepted(long stream, String protocol) -> streams.accepted(stream, protocol);
+            case ConnectionOutput.Data(long stream, ByteBuffer data) -> {
+                traffic().heard();
+                streams.data(stream, data);
+            }
+            case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamUser::finished);
+            case ConnectionOutput.WasReset(long stream, String code) ->
+                streams.use(stream, user -> user.wasReset(code));
+            case ConnectionOutput.Writable(long stream, int bytes) -> streams.use(stream, user -> user.writable(bytes));
             case ConnectionOutput.Gone(long stream) -> {
-                use(stream, StreamUser::gone);
-                forget(stream);
+                streams.use(stream, StreamUser::gone);
+                streams.forget(stream);
             }
             case ConnectionOutput.Pong _ -> {}
             case ConnectionOutput.GoneAway() -> {
@@ -255,148 +244,26 @@ final class HostedConnection implements HostConnection, LinkHandler {
         }
     }
 
-    private void use(long stream, Consumer<StreamUser> action) {
-        StreamUser user = users.get(stream);
-        if (user != null) {
-            action.accept(user);
-        }
-    }
-
-    private void data(long stream, ByteBuffer data) {
-        traffic().heard();
-        StreamUser user = users.get(stream);
-        if (user == null) {
-            later.add(new ConnectionInput.Consumed(stream, data.remaining()));
-        } else {
-            user.data(data);
-        }
-    }
-
-    private void opened(long token, long stream, String protocol) {
-        Wanted by = wanted.take(token);
-        Optional<Refusal> refusal = by == null ? Optional.empty() : shares.agreed(stream, protocol, by.scope());
-        if (by == null || refusal.isPresent()) {
-            later.add(new ConnectionInput.Reset(stream));
-            refusal.ifPresent(why -> WantedStreams.tell(Objects.requireNonNull(by), Shares.CODE, why.reason()));
-            return;
-        }
-        switch (by) {
-            case Wanted.App(Pending<HostedStream> pending, StreamScope scope) -> {
-                HostedStream user = new HostedStream(this, stream, protocol, true, new StreamMemory(scope));
-                if (pending.complete(user)) {
-                    put(stream, user);
-                    host.streamOpened(user);
-                } else {
-                    shares.release(stream);
-                    later.add(new ConnectionInput.Reset(stream));
-                }
-            }
-            case Wanted.Layered(LayerStream<?> user, StreamScope scope) -> {
-                if (user.isOver()) {
-                    // Its owner has given it up meanwhile.
-                    shares.release(stream);
-                    later.add(new ConnectionInput.Reset(stream));
-                } else {
-                    begin(stream, user);
-                }
-            }
-        }
-    }
-
-    private void begin(long stream, LayerStream<?> user) {
-        put(stream, user);
-        user.begin(stream);
-    }
-
-    private void put(long stream, StreamUser user) {
-        users.put(stream, user);
-        count();
-    }
-
-    private void count() {
-        boolean used = streams > 0;
-        streams = users.count();
-        if (used != streams > 0 && closeCode == null) {
-            fate.used(this);
-        }
-    }
-
-    /** Asks for a stream; null, or why there is none. */
-    private @Nullable Refusal ask(List<String> protocols, Function<StreamScope, Wanted> by) {
-        return switch (shares.ask()) {
-            case Reserved.Refused<StreamScope>(Refusal refusal) -> refusal;
-            case Reserved.Granted<StreamScope>(StreamScope scope) -> {
-                long token = wanted.add(by.apply(scope));
-                give(new ConnectionInput.Open(token, protocols));
-                yield null;
-            }
-        };
-    }
-
-    private void accepted(long stream, String protocol) {
-        Service service = host.service(protocol);
-        if (service == null
-                || refuses(service)
-                || shares.accept(stream, protocol).isPresent()) {
-            later.add(new ConnectionInput.Reset(stream));
-            return;
-        }
-        switch (service) {
-            case Service.Layered(var machines, var joined) -> serve(stream, machines, joined);
-            case Service.Blocking(var handler) -> {
-                HostedStream user = new HostedStream(this, stream, protocol, false, shares.memory(stream));
-                put(stream, user);
-                host.streamOpened(user);
-                host.serve(user, handler);
-            }
-        }
-    }
-
-    /** A protocol serves from its beginning to its end; what it throws costs the stream. */
-    private void serve(long stream, StreamService machines, BooleanSupplier joined) {
-        try {
-            if (joined.getAsBoolean()) {
-                begin(stream, new LayerStream<>(this, machines.serve(this)));
-                return;
-            }
-        } catch (RuntimeException e) {
-            host.protocolFailed("a protocol that serves streams", e);
-        }
-        shares.release(stream);
-        later.add(new ConnectionInput.Reset(stream));
-    }
-
     private void over(String code, String reason) {
         if (closeCode != null) {
             return;
         }
-        long lost = machine.undeliveredBytes() + users.waitingBytes();
+        long lost = machine.undeliveredBytes() + streams.users.waitingBytes();
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
         open = false;
-        users.takeAll().forEach(user -> user.lost(code, closeReason));
-        shares.releaseAll();
-        streams = 0;
-        wanted.refuseAll("closed", "the connection is over: " + closeReason);
+        streams.over(code, closeReason);
         other.silent(new PeerException(PeerException.Code.CLOSED, "the connection is over: " + closeReason));
         host.undelivered(lost);
         fate.over(this, code, closeReason);
-    }
-
-    /**
-     * Whether new streams are reset: that the protocol is not spoken would be wrong, and remembered. A closing connection
-     * still answers pings: js-libp2p gives it up, with all that it has not read, where a ping fails.
-     */
-    private boolean refuses(Service service) {
-        return closeCode != null || (departure.begun() && service instanceof Service.Blocking);
     }
 
     /** No new streams from now on; on the link's loop. */
     private void leave() {
         if (!departure.begun() && closeCode == null) {
             open = false;
-            wanted.refuseAll("closed", "the connection is being closed");
+            streams.refuseWanted("the connection is being closed");
             departure.begin();
         }
     }
@@ -407,14 +274,14 @@ final class HostedConnection implements HostConnection, LinkHandler {
      */
     void end() {
         loop().execute(() -> {
-            users.applications().forEach(HostedStream::end);
+            streams.users.applications().forEach(HostedStream::end);
             leave();
         });
     }
 
     /** The peer is about to be closed: nobody waits for what comes any more. From any thread. */
     void stopWaiting() {
-        loop().execute(() -> users.applications().forEach(HostedStream::stopWaiting));
+        loop().execute(() -> streams.users.applications().forEach(HostedStream::stopWaiting));
     }
 
     @Override
@@ -435,7 +302,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
             stream.lost("closed", "the connection is over: " + closeReason);
             return stream;
         }
-        Refusal refusal = ask(protocols, scope -> new Wanted.Layered(stream, scope));
+        Refusal refusal = streams.ask(protocols, scope -> new Wanted.Layered(stream, scope));
         if (refusal != null) {
             stream.lost(Shares.CODE, refusal.reason());
         }
@@ -481,7 +348,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     /** Streams in use now. */
     int use() {
         useTold.set(false);
-        return streams;
+        return streams.count();
     }
 
     @Override
@@ -555,7 +422,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                                 + (closeCode == null ? " is being closed" : " is over: " + closeReason)));
                 return;
             }
-            Refusal refusal = ask(list, scope -> new Wanted.App(pending, scope));
+            Refusal refusal = streams.ask(list, scope -> new Wanted.App(pending, scope));
             if (refusal != null) {
                 pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
             }
@@ -575,7 +442,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public int streams() {
-        return streams;
+        return streams.count();
     }
 
     @Override

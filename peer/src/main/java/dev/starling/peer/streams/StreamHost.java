@@ -22,6 +22,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.streams.delay.DelayedLinks;
 import dev.starling.peer.streams.known.OpenedRecords;
 import dev.starling.peer.streams.known.VerifiedProofs;
 import dev.starling.swarm.ConnectionSetup;

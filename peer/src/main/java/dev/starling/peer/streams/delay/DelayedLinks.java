@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.delay;
 
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Byte streams whose bytes reach the peer later than they came. Only their bytes: connecting takes no longer. */
-record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
+public record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
     @Override
     public LinkLoop home() {
         return links.home();

@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.delay;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
