@@ -5,6 +5,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A secure connection with another libp2p host. Safe to use from any thread. */
 public interface Connection {
@@ -22,11 +23,16 @@ public interface Connection {
     boolean outbound();
 
     /**
-     * Whether it goes by way of a relay, which may end it after a while. Where the two can reach each other they get a direct
+     * Whether it goes by way of a relay, which may end it at its {@link #limit}. Where the two can reach each other they get a direct
      * connection beside it within moments: streams opened from then on go there, also those opened on this one.
      */
     default boolean relayed() {
         return remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
+    }
+
+    /** What its relay still carries; empty for a direct connection, and for a relay that has named no limit. */
+    default Optional<RelayLimit> limit() {
+        return Optional.empty();
     }
 
     /** {@code /noise} or {@code /tls/1.0.0}. */

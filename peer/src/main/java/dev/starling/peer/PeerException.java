@@ -33,7 +33,9 @@ public final class PeerException extends RuntimeException {
         /** The option or the operation does not fit this world or this peer. */
         UNSUPPORTED,
         /** The waiting thread was interrupted, and stays so; the cause is an {@link InterruptedException}. */
-        INTERRUPTED
+        INTERRUPTED,
+        /** The relay by which a connection goes would end it before this has arrived; see {@link RelayLimit}. */
+        LIMITED
     }
 
     private final Code code;

@@ -38,7 +38,11 @@ public interface Stream extends AutoCloseable {
     /** Reads until the other side finishes; {@code TOO_LARGE} when more than {@code max} bytes come. */
     byte[] readAll(int max);
 
-    /** Takes all the bytes; waits while there is no room for them. They leave without further ado. */
+    /**
+     * Takes all the bytes; waits while there is no room for them. They leave without further ado.
+     *
+     * @throws PeerException with {@code LIMITED}, before any is taken, where they are beyond {@link Connection#limit}
+     */
     void write(byte[] from, int offset, int length);
 
     /** As {@link #write(byte[], int, int)}, of all. */

@@ -1,8 +1,5 @@
 package dev.starling.reach;
 
-import dev.starling.core.LayerInput;
-import dev.starling.core.LayerOutput;
-import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -16,6 +13,7 @@ import dev.starling.peer.link.Transport;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -100,10 +98,12 @@ public final class RelayClient implements HostProtocol, Transport {
     private StreamUse<?> called(HostConnection over) {
         RelayStatus answer = places.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
-        Machine<LayerInput, LayerOutput<RelayMessage>> talk = RelayTalk.answering(RelayCodec.STOP, answer);
+        Ration ration = new Ration(over.loop(), host().pending());
         return new StreamUse<>(
-                new Overheard<>(talk, call -> introductions.called(over, call)),
-                new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {}));
+                new CircuitTalk(
+                        RelayTalk.answering(RelayCodec.STOP, answer), ration, call -> introductions.called(over, call)),
+                new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {})
+                        .rationed(ration));
     }
 
     /** The way over a relay, seen from here. */
@@ -280,23 +280,20 @@ public final class RelayClient implements HostProtocol, Transport {
             failure.failed("bad-address", "over a relay, the peer at the other end has to be named: " + address);
             return () -> {};
         }
-        RelayDialing dialing = new RelayDialing(introductions, address, wanted, connected, failure);
+        RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
         host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
         return dialing;
     }
 
     /** One attempt: the relay first, then the peer behind it. */
-    private static final class RelayDialing implements Dialing, ProtocolHost.Answer {
-        private final Introductions introductions;
+    private final class RelayDialing implements Dialing, ProtocolHost.Answer {
         private final Multiaddr address;
         private final PeerId wanted;
         private final LinkAcceptor acceptor;
         private final Failure failure;
         private volatile boolean cancelled;
 
-        RelayDialing(
-                Introductions introductions, Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
-            this.introductions = introductions;
+        RelayDialing(Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
             this.address = address;
             this.wanted = wanted;
             this.acceptor = acceptor;
@@ -311,20 +308,21 @@ public final class RelayClient implements HostProtocol, Transport {
             }
             relay.loop().execute(() -> {
                 if (!cancelled) {
-                    relay.open(
-                            List.of(RelayCodec.HOP.protocol()),
-                            new StreamUse<>(
-                                    RelayTalk.calling(
-                                            RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of())),
-                                    new StreamLink<RelayMessage>(
-                                            relay.loop(),
-                                            circuit(relay),
-                                            address.withoutPeerId().orElseThrow(),
-                                            acceptor,
-                                            this::fail)));
+                    call(relay);
                     introductions.calls(relay, wanted);
                 }
             });
+        }
+
+        private void call(HostConnection relay) {
+            Ration ration = new Ration(relay.loop(), host().pending());
+            RelayTalk talk =
+                    RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of()));
+            StreamLink<RelayMessage> link = new StreamLink<>(
+                    relay.loop(), circuit(relay), address.withoutPeerId().orElseThrow(), acceptor, this::fail);
+            relay.open(
+                    List.of(RelayCodec.HOP.protocol()),
+                    new StreamUse<>(new CircuitTalk(talk, ration, asked -> {}), link.rationed(ration)));
         }
 
         @Override

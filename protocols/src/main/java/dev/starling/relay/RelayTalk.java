@@ -29,6 +29,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
     private final boolean early;
 
     private final LengthPrefixed messages = new LengthPrefixed(RelayCodec.MESSAGE_BYTES_MAX);
+    private CircuitLimit limit = CircuitLimit.NONE;
     private boolean agreed;
     private boolean refused;
     private long deadlineNs = Env.NEVER;
@@ -66,6 +67,11 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
     /** A message as it stands on the wire. */
     public static ByteBuffer framed(RelayCodec codec, RelayMessage message) {
         return LengthPrefixed.framed(codec.encode(message));
+    }
+
+    /** What the other side has named as the limit, before anything that follows its message goes up. */
+    public CircuitLimit limit() {
+        return limit;
     }
 
     @Override
@@ -134,6 +140,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
             answer.ifPresent(ok -> say(ok, env));
             deadlineNs = Env.NEVER;
             agreed = true;
+            limit = said.limit();
             if (!early) {
                 env.out(new LayerOutput.Ready<>(said));
             }

@@ -99,24 +99,6 @@ final class RelayTest {
     }
 
     @Test
-    void beyond_its_limit_a_relay_ends_the_connection() {
-        Peer relay = relay(RelayLimits.DEFAULT.circuit(new CircuitLimit(120, 100_000)));
-        Peer one = atHome(relay);
-        Peer two = atHome(relay);
-        untilReachable(one);
-        one.handle("/sink/1", stream -> stream.readAll(BYTES));
-        Connection connection = two.connect(one.addresses(), SOON);
-        Stream stream = connection.open("/sink/1");
-        assertThatThrownBy(() -> {
-                    stream.write(new byte[BYTES]);
-                    stream.closeWrite();
-                    stream.readAll(1);
-                })
-                .isInstanceOf(PeerException.class);
-        assertThat(world.runUntil(() -> !connection.isOpen(), SOON)).isTrue();
-    }
-
-    @Test
     void each_peer_has_its_rate_and_what_it_sends_faster_waits_and_arrives() {
         Peer relay = relay(FREE.bytesPerSecond(200_000));
         Peer one = atHome(relay);

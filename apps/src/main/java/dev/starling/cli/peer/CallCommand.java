@@ -77,7 +77,8 @@ public final class CallCommand extends CliCommand {
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             StreamWire wire = new StreamWire(session.stop());
             session.peer().onConnection(wire::onEvent);
-            Connection connection = session.connect(to, settings).connection();
+            Connection connection = MeetingOptions.roomy(
+                    session, console, session.connect(to, settings).connection());
             Stream stream = session.await("open", () -> connection.open(id));
             wire.run(stream, shell().in(), out);
             return ExitCode.DONE;

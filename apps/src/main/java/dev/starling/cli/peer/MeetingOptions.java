@@ -8,14 +8,21 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.RelayLimit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Who can bring this peer together with another that is known by its id alone. */
 final class MeetingOptions {
+    private static final Duration DIRECT_WITHIN = Duration.ofSeconds(3);
+    private static final Duration LOOK = Duration.ofMillis(10);
+
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -47,6 +54,26 @@ final class MeetingOptions {
             DhtMode.CLIENT.join(session.peer(), isHere());
         }
         return session;
+    }
+
+    /** The connection for a stream that may be long: over a relay with a limit a direct one is waited for, for a moment. */
+    static Connection roomy(HostSession session, Console console, Connection first) {
+        Optional<RelayLimit> limit = first.limit();
+        if (limit.isEmpty()) {
+            return first;
+        }
+        Duration until = session.world().elapsed().plus(DIRECT_WITHIN);
+        while (session.world().elapsed().compareTo(until) < 0) {
+            for (Connection one : session.peer().connections()) {
+                if (one.remote().equals(first.remote()) && !one.relayed() && one.isOpen()) {
+                    return one;
+                }
+            }
+            session.stop().check();
+            session.world().sleep(LOOK);
+        }
+        limit.get().nearlyReached().onValue(console::note);
+        return first;
     }
 
     private List<IpAddress> known() {

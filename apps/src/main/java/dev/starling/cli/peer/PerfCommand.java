@@ -86,8 +86,9 @@ public final class PerfCommand extends CliCommand {
         Progress progress = new Progress(shell(), true);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             HostSession.Reached reached = session.connect(to, settings);
+            Connection connection = MeetingOptions.roomy(session, console, reached.connection());
             for (int run = 1; run <= runs; run++) {
-                Measured measured = measure(session, reached.connection(), progress);
+                Measured measured = measure(session, connection, progress);
                 progress.clear();
                 print(run, measured, reached, console);
             }

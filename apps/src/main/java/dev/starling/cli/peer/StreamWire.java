@@ -110,8 +110,11 @@ final class StreamWire {
             stream.closeWrite();
         } catch (IOException e) {
             news.add(new News.Failed(new CommandFailed("cannot read stdin: " + Problems.text(e))));
-        } catch (PeerException givenUp) {
-            // The end of the stream, of which we are told, has the reason.
+        } catch (PeerException e) {
+            // Of all others the end of the stream, of which we are told, has the reason.
+            if (e.code() == PeerException.Code.LIMITED) {
+                news.add(new News.Failed(e));
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
+import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
 import java.time.Duration;
@@ -106,6 +107,11 @@ final class TracedConnection implements Connection {
     @Override
     public boolean outbound() {
         return connection.outbound();
+    }
+
+    @Override
+    public Optional<RelayLimit> limit() {
+        return connection.limit();
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     private final Failure failure;
     private @Nullable OpenedStream stream;
     private @Nullable LinkHandler handler;
+    private @Nullable Ration ration;
     private int sentBytes;
 
     /** Told when the stream ends before there is a link. */
@@ -42,6 +43,17 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         this.remote = remote;
         this.acceptor = acceptor;
         this.failure = failure;
+    }
+
+    /** What passes is counted against this; before the stream is opened. */
+    public StreamLink<R> rationed(Ration given) {
+        ration = given;
+        return this;
+    }
+
+    /** What it is counted against; null for nothing. */
+    public @Nullable Ration ration() {
+        return ration;
     }
 
     // ---- the stream ----
@@ -74,6 +86,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void received(ByteBuffer data) {
+        count(used -> used.came(data.remaining()));
         LinkHandler user = handler;
         if (user != null) {
             user.received(data);
@@ -104,12 +117,20 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         loop.execute(() -> {
             LinkHandler user = handler;
             handler = null;
+            count(Ration::end);
             if (user == null) {
                 failure.failed(code, reason);
             } else {
                 user.closed(code, reason);
             }
         });
+    }
+
+    private void count(Consumer<Ration> use) {
+        Ration given = ration;
+        if (given != null) {
+            use.accept(given);
+        }
     }
 
     private void tell(Consumer<LinkHandler> news) {
@@ -145,6 +166,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void write(ByteBuffer data) {
+        count(used -> used.left(data.remaining()));
         use(open -> open.write(data));
     }
 

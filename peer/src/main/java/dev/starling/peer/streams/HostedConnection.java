@@ -7,6 +7,7 @@ import dev.starling.identity.PublicKey;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -15,6 +16,8 @@ import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.Ration;
+import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.WantedStreams.Wanted;
@@ -57,6 +60,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final ConnectionStreams streams;
     private final SelfTold selfTold;
     private final OtherSide other;
+    private final @Nullable Ration ration;
     private volatile @Nullable Secured secured;
     private volatile String muxer = "";
 
@@ -89,6 +93,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         alarm = new Alarm(link.loop(), machine::deadlineNs, () -> give(new ConnectionInput.Tick()));
         other = new OtherSide(host.waitPoint());
         selfTold = new SelfTold(host.selfVersion());
+        ration = link instanceof StreamLink<?> carried ? carried.ration() : null;
         // Whoever speaks before we have begun waits.
         link.reading(false);
     }
@@ -211,6 +216,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                     abort(Shares.CODE, refusal.get().reason());
                 } else {
                     fate.secured(this);
+                    limit().ifPresent(limit -> limit.nearlyReached().onValue(words -> passOver()));
                 }
             }
             case ConnectionOutput.Opened(long token, long stream, String protocol) ->
@@ -231,10 +237,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 streams.forget(stream);
             }
             case ConnectionOutput.Pong _ -> {}
-            case ConnectionOutput.GoneAway() -> {
-                open = false;
-                fate.closing(this);
-            }
+            case ConnectionOutput.GoneAway() -> passOver();
             case ConnectionOutput.Closed(String code, String reason) -> {
                 fate.leaving(this);
                 over(code, reason);
@@ -244,10 +247,28 @@ final class HostedConnection implements HostConnection, LinkHandler {
         }
     }
 
-    private void over(String code, String reason) {
+    /** Whoever asks for a connection from now on does not get this one; its streams go on. From any thread. */
+    private void passOver() {
+        open = false;
+        fate.closing(this);
+    }
+
+    /**
+     * An application is about to write so much. From any thread.
+     *
+     * @throws PeerException where a relay would not carry it
+     */
+    void writes(int bytes) {
+        if (ration != null) {
+            ration.take(bytes);
+        }
+    }
+
+    private void over(String code, String why) {
         if (closeCode != null) {
             return;
         }
+        String reason = ration != null && ration.isLimited() ? why + "; " + ration.text() : why;
         long lost = machine.undeliveredBytes() + streams.users.waitingBytes();
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
@@ -389,6 +410,11 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     @Override
+    public Optional<RelayLimit> limit() {
+        return ration != null && ration.isLimited() ? Optional.of(ration) : Optional.empty();
+    }
+
+    @Override
     public String security() {
         return channel().protocol();
     }
@@ -452,9 +478,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public void close() {
-        // At once: who asks for a connection next is not to get this one.
-        open = false;
-        fate.closing(this);
+        passOver();
         loop().execute(this::leave);
     }
 

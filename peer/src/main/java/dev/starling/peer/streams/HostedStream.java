@@ -429,6 +429,7 @@ final class HostedStream implements Stream, StreamUser {
             writes.begin();
         }
         try {
+            connection.writes(length);
             writeAll(from, offset, offset + length);
         } finally {
             boolean last;
