@@ -44,11 +44,8 @@ import org.jspecify.annotations.Nullable;
 /** One network that a host has joined: the machine, and between it and the host's connections everything else. On the home loop. */
 final class Membership implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
-    /** How often it is looked at whether strangers reach this host, and what is known is put on the shelf. */
+    /** How often what is known is put on the shelf, and names are looked at. */
     private static final long LOOK_NS = 10 * SECOND;
-
-    /** Within so long a new neighbour has tried whether strangers reach this host. */
-    private static final int WATCH_SECONDS = 8;
 
     /** So long somebody is waited for who knows the network: peers to begin with are still being dialed. */
     private static final long HOPE_NS = 10 * SECOND;
@@ -87,8 +84,7 @@ final class Membership implements HostProtocol {
     private volatile List<Multiaddr> addresses = List.of();
     private final List<PeerSearch> searches = new ArrayList<>();
     private final LinkLoop.Timer hope;
-    private final LinkLoop.Timer watch;
-    private int watchSeconds;
+    private Runnable unwatch = () -> {};
     private @Nullable Subscription serving;
     private volatile Dht.Status status = new Dht.Status(false, 0, 0, 0);
     private long nextQuest;
@@ -108,7 +104,7 @@ final class Membership implements HostProtocol {
         env = new LoopEnv<>(home, this::out);
         timer = home.timer(() -> give(new KadInput.Tick()));
         look = home.timer(this::look);
-        watch = home.timer(this::watch);
+
         hope = home.timer(this::beginEarly);
         shelf = host.shelf(nameOnShelf(options.protocols().getFirst()));
     }
@@ -216,6 +212,8 @@ final class Membership implements HostProtocol {
     public void begin(ProtocolHost given) {
         List<KadPeer> known = KnownMembers.read(shelf.whole());
         List<Left> left = LeftHere.read(shelf.records());
+        unwatch = Reach.watch(host, this::hostChanged);
+        reached();
         look();
         if (!left.isEmpty()) {
             give(new KadInput.Kept(left));
@@ -227,12 +225,6 @@ final class Membership implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified said) {
-        if (serving == null && options.mode() == DhtOptions.Mode.AUTO) {
-            if (watchSeconds == 0) {
-                watch.at(host.home().nowNs() + SECOND);
-            }
-            watchSeconds = WATCH_SECONDS;
-        }
         List<Multiaddr> addresses = new ArrayList<>();
         if (connection.outbound()) {
             addresses.add(connection.remoteAddress());
@@ -293,20 +285,9 @@ final class Membership implements HostProtocol {
 
     private void look() {
         look.at(host.home().nowNs() + LOOK_NS);
-        reached();
         keep();
         renewDue();
         tellStatus();
-    }
-
-    /** Nobody tells of a verdict that changes no address, and the neighbour may be waiting to be served. */
-    private void watch() {
-        if (Reach.isByStrangers(host)) {
-            watchSeconds = 0;
-            hostChanged();
-        } else if (--watchSeconds > 0) {
-            watch.at(host.home().nowNs() + SECOND);
-        }
     }
 
     /** Where others reach us, and whether they can. */
@@ -351,7 +332,7 @@ final class Membership implements HostProtocol {
         timer.at(Env.NEVER);
         look.at(Env.NEVER);
         hope.at(Env.NEVER);
-        watch.at(Env.NEVER);
+        unwatch.run();
         List.copyOf(quests.values()).forEach(teller -> teller.accept(LEFT));
         quests.clear();
     }

@@ -89,13 +89,22 @@ final class DialService implements HostProtocol {
         return SeenAddresses.isPublic(address) && (port >= LOWEST_PORT || port == 443 || port == 80);
     }
 
+    /** Without a way into its family, a dial that fails would say nothing of the address. */
+    private boolean hasFamily(Multiaddr address) {
+        Optional<Boolean> family = ip(address).map(IpAddress::v4);
+        return host().connections().stream()
+                .map(HostConnection::remoteAddress)
+                .filter(SeenAddresses::isPublic)
+                .anyMatch(other -> ip(other).map(IpAddress::v4).equals(family));
+    }
+
     // ---- version 2
 
     private StreamUse<?> second(HostConnection connection) {
         Optional<IpAddress> seen = ip(connection.remoteAddress());
         DialServer server = new DialServer(
                 refuses(connection),
-                address -> !mayBeDialed(address) || !host().dials(address)
+                address -> !mayBeDialed(address) || !host().dials(address) || !hasFamily(address)
                         ? DialServer.Opinion.PASS
                         : ip(address).equals(seen) ? DialServer.Opinion.DIAL : DialServer.Opinion.DIAL_FOR_DATA);
         return new StreamUse<>(server, new Order(connection));

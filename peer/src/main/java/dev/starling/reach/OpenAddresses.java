@@ -8,6 +8,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,9 @@ final class OpenAddresses implements HostProtocol {
     /** So many who have no way there are enough for a round: nobody may have one. */
     private static final int NOT_TRIED_MAX = 8;
 
+    /** One real stranger who does not get in may lie. */
+    private static final int STRANGERS_MISSED = 2;
+
     private static final int ADDRESSES_MAX = 4;
     private static final int SERVERS_MAX = 64;
 
@@ -58,6 +63,8 @@ final class OpenAddresses implements HostProtocol {
         boolean shut;
         /** Neither an interface has it, nor has a router or the user named it. */
         boolean onlySeen;
+        /** Networks to which nothing had gone from here, and that did not get in; see {@link Strangers}. */
+        final Set<IpAddress> strangersMissed = new HashSet<>();
         /** Of the present round. */
         boolean decided;
 
@@ -83,6 +90,7 @@ final class OpenAddresses implements HostProtocol {
             reachedFrom.clear();
             missedFrom.clear();
             notTriedFrom.clear();
+            strangersMissed.clear();
             decided = false;
             nextNs = Env.NEVER;
         }
@@ -99,13 +107,20 @@ final class OpenAddresses implements HostProtocol {
     /** What others are told of because a stranger has seen and reached us there. */
     private List<Multiaddr> told = List.of();
 
+    /** Where somebody has come in to whom nothing had gone from there. */
+    private final Set<Multiaddr> proven = new HashSet<>();
+
+    private volatile List<Multiaddr> doubtful = List.of();
+    private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+
     private LinkLoop.@Nullable Timer next;
     private long plannedNs = Env.NEVER;
     private boolean asking;
     /** Of the question that waits for an answer. */
     private volatile long nonce;
 
-    private volatile boolean dialedBack;
+    /** Our end of the connection on which the number has come back. */
+    private volatile @Nullable Multiaddr dialedBack;
 
     /**
      * @param mapped what a router says that it lets in; whoever asked it tells others of that
@@ -140,7 +155,7 @@ final class OpenAddresses implements HostProtocol {
                     @Override
                     public void ready(Long number) {
                         if (!connection.relayed() && !connection.outbound() && number == nonce) {
-                            dialedBack = true;
+                            dialedBack = connection.localAddress();
                         }
                     }
 
@@ -208,9 +223,46 @@ final class OpenAddresses implements HostProtocol {
         return known != null && known.onlySeen && !mapped.get().contains(address);
     }
 
-    /** Whether a stranger has reached any. */
+    /** Whether a stranger has reached any, and not only somebody whom the router knows. */
     boolean anyOpen() {
-        return tried.values().stream().anyMatch(known -> known.open);
+        return tried.keySet().stream().anyMatch(address -> isOpen(address) && !isDoubtful(address));
+    }
+
+    private boolean isDoubtful(Multiaddr address) {
+        return isOpen(address) && isOnlySeen(address) && !proven.contains(address);
+    }
+
+    /** Those that are told, though only peers that we had dialed have reached them so far. From any thread. */
+    List<Multiaddr> doubtful() {
+        return doubtful;
+    }
+
+    /** Somebody to whom nothing had gone has come in there. */
+    void strangerCame(Multiaddr address) {
+        if (proven.add(address)) {
+            tell();
+        }
+    }
+
+    /** Somebody like that has tried in vain. */
+    void strangerMissed(Multiaddr address, IpAddress network) {
+        Tried known = tried.get(address);
+        if (known != null
+                && isDoubtful(address)
+                && known.strangersMissed.add(network)
+                && known.strangersMissed.size() >= STRANGERS_MISSED) {
+            known.decided(false, host().home().nowNs());
+            // Those whom the router knows would say the opposite again.
+            known.nextNs = host().home().nowNs() + REFRESH_NS;
+            tell();
+            soon(0);
+        }
+    }
+
+    /** Calls back on the home loop whenever a verdict may have changed; returns what ends that. From any thread. */
+    Runnable watch(Runnable watcher) {
+        watchers.add(watcher);
+        return () -> watchers.remove(watcher);
     }
 
     /** So many networks have to agree; fewer where fewer are known. */
@@ -239,6 +291,7 @@ final class OpenAddresses implements HostProtocol {
     private void ask() {
         plannedNs = Env.NEVER;
         List<Multiaddr> candidates = candidates();
+        proven.retainAll(seen.by(1));
         if (tried.keySet().retainAll(candidates)) {
             tell();
         }
@@ -295,8 +348,8 @@ final class OpenAddresses implements HostProtocol {
     private void ask(HostConnection server, Multiaddr address, Tried known) {
         asking = true;
         boolean proves = server.speaks(DialAsker.PROTOCOL);
-        Answer answer = new Answer(network(server).orElseThrow(), known, proves);
-        dialedBack = false;
+        Answer answer = new Answer(network(server).orElseThrow(), address, known, proves);
+        dialedBack = null;
         nonce = host().home().random().nextLong();
         StreamUse<DialVerdict> use = proves
                 ? new StreamUse<>(new DialAsker(List.of(address), nonce), answer)
@@ -307,12 +360,14 @@ final class OpenAddresses implements HostProtocol {
 
     private final class Answer implements StreamUse.Result<DialVerdict> {
         private final IpAddress network;
+        private final Multiaddr address;
         private final Tried known;
         private final boolean proves;
         private DialVerdict.Outcome outcome = DialVerdict.Outcome.NOT_TRIED;
 
         /** @param proves whether the number has to have come back over a connection of its own */
-        Answer(IpAddress network, Tried known, boolean proves) {
+        Answer(IpAddress network, Multiaddr address, Tried known, boolean proves) {
+            this.address = address;
             this.proves = proves;
             this.network = network;
             this.known = known;
@@ -320,7 +375,10 @@ final class OpenAddresses implements HostProtocol {
 
         @Override
         public void ready(DialVerdict verdict) {
-            boolean unproven = proves && verdict.outcome() == DialVerdict.Outcome.REACHED && !dialedBack;
+            Multiaddr door = dialedBack;
+            // A server that has come by another transport has shown nothing of this address.
+            boolean came = door != null && door.has(MultiaddrProtocol.UDP) == address.has(MultiaddrProtocol.UDP);
+            boolean unproven = proves && verdict.outcome() == DialVerdict.Outcome.REACHED && !came;
             outcome = unproven ? DialVerdict.Outcome.NOT_TRIED : verdict.outcome();
         }
 
@@ -342,6 +400,7 @@ final class OpenAddresses implements HostProtocol {
                     case UNREACHABLE -> {
                         known.missedFrom.add(network);
                         if (known.missedFrom.size() >= needed()) {
+                            proven.remove(address);
                             known.decided(false, nowNs);
                         }
                     }
@@ -364,7 +423,9 @@ final class OpenAddresses implements HostProtocol {
                 .filter(address -> seen.by(1).contains(address))
                 .toList();
         host().reachedAt("seen", told);
+        doubtful = tried.keySet().stream().filter(this::isDoubtful).toList();
         changed.run();
+        watchers.forEach(Runnable::run);
     }
 
     @Override

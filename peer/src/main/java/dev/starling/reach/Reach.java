@@ -1,10 +1,13 @@
 package dev.starling.reach;
 
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What every peer brings along to reach others and to be reached. */
 public final class Reach {
@@ -15,6 +18,7 @@ public final class Reach {
         options.brings(() -> {
             SeenAddresses seen = new SeenAddresses();
             Paths paths = new Paths();
+            Sides sides = new Sides(seen);
             Introductions introductions = new Introductions(paths);
             RelayClient relays = new RelayClient(introductions);
             MappedPorts mapped = new MappedPorts(options.portLease(), options.portNews());
@@ -27,6 +31,8 @@ public final class Reach {
             List<HostProtocol> all = new ArrayList<>(List.of(
                     seen,
                     open,
+                    new Strangers(seen, open),
+                    sides,
                     new DialService(),
                     relays,
                     new RelayedPeers(),
@@ -35,7 +41,7 @@ public final class Reach {
                     introductions,
                     new LostWays(),
                     new HolePuncher(seen, paths),
-                    new Ways(paths)));
+                    new Ways(paths, sides)));
             if (!options.portLease().isZero()) {
                 all.add(mapped);
             }
@@ -46,5 +52,23 @@ public final class Reach {
     /** Whether strangers have reached this host directly, at one of its addresses, when others were last asked to try. On the home loop. */
     public static boolean isByStrangers(ProtocolHost host) {
         return host.joined(OpenAddresses.class).filter(OpenAddresses::anyOpen).isPresent();
+    }
+
+    /** Calls back on the home loop whenever {@link #isByStrangers} may have changed; returns what ends that. */
+    public static Runnable watch(ProtocolHost host, Runnable changed) {
+        return host.joined(OpenAddresses.class).map(open -> open.watch(changed)).orElse(() -> {});
+    }
+
+    /** Those addresses of a peer, without its id, that only peers have reached which it had dialed before: its router may let in nobody else. */
+    public static List<Multiaddr> doubtful(Peer peer) {
+        return ProtocolHost.of(peer)
+                .joined(OpenAddresses.class)
+                .map(OpenAddresses::doubtful)
+                .orElse(List.of());
+    }
+
+    /** Where others see a peer and behind which kind of NAT, for people; empty for a public address, and while nobody has told. */
+    public static Optional<String> nat(Peer peer) {
+        return ProtocolHost.of(peer).joined(Sides.class).flatMap(Sides::own);
     }
 }

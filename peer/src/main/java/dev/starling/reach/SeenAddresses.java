@@ -180,7 +180,7 @@ final class SeenAddresses implements HostProtocol {
                 .toList();
     }
 
-    private static List<MultiaddrProtocol> spoken(Multiaddr address) {
+    static List<MultiaddrProtocol> spoken(Multiaddr address) {
         return address.components().stream().map(Multiaddr.Component::protocol).toList();
     }
 

@@ -164,6 +164,9 @@ final class WaySearch implements StreamUse.Result<Boolean> {
 
     /** On the machine's loop. */
     private void told(PathMachine machine, PathEvent event) {
+        if (event instanceof PathEvent.Found || event instanceof PathEvent.Failed) {
+            ways.sides().found(machine.ownSide(), connection.remote(), machine.otherSide());
+        }
         switch (event) {
             case PathEvent.Say(Bytes message) -> say(message);
             case PathEvent.Sprays(IpAddress to) ->

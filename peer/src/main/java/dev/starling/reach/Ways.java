@@ -36,6 +36,7 @@ final class Ways implements HostProtocol {
     private static final long INVITATION_NS = 250_000_000L;
 
     private final Paths paths;
+    private final Sides sides;
     private volatile @Nullable ProtocolHost host;
     /** What relays have told, by their id; also read from loops of connections. */
     private final Map<PeerId, List<Endpoint>> reflectors = new ConcurrentHashMap<>();
@@ -54,8 +55,9 @@ final class Ways implements HostProtocol {
     private final Again again = new Again(/* soon= */ true);
     private final Bursts bursts = new Bursts();
 
-    Ways(Paths paths) {
+    Ways(Paths paths, Sides sides) {
         this.paths = paths;
+        this.sides = sides;
     }
 
     ProtocolHost host() {
@@ -68,6 +70,10 @@ final class Ways implements HostProtocol {
 
     Paths paths() {
         return paths;
+    }
+
+    Sides sides() {
+        return sides;
     }
 
     Bursts bursts() {

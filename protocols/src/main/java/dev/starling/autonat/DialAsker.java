@@ -91,6 +91,10 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
                     fail("greedy", "the server wants " + bytes + " bytes" + (paid ? " once more" : ""), env);
                     return;
                 }
+                if (index >= addresses.size()) {
+                    fail("unexpected", "the server wants to be paid for an address that was not named", env);
+                    return;
+                }
                 paid = true;
                 for (long left = bytes; left > 0; left -= PIECE_BYTES) {
                     say(new DialMessage.Data((int) Math.min(left, PIECE_BYTES)), env);

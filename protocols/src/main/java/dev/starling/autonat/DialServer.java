@@ -26,6 +26,9 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
     }
 
     private static final long TIMEOUT_NS = 60_000_000_000L;
+    /** Whoever pays many servers and keeps back the last bytes cannot have them all dial in one moment; as go-libp2p. */
+    private static final long SPREAD_NS = 3_000_000_000L;
+
     private static final int DATA_BYTES_MIN = 30_000;
     private static final int DATA_BYTES_SPREAD = 70_000;
     /** Smaller pieces are as much work for us as for the asker. */
@@ -37,6 +40,7 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
     private @Nullable DialOrder unpaid;
     private long owedBytes;
     private boolean over;
+    private long dialNs = Env.NEVER;
     private long deadlineNs = Env.NEVER;
 
     /**
@@ -50,7 +54,7 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
 
     @Override
     public long deadlineNs() {
-        return deadlineNs;
+        return Math.min(deadlineNs, dialNs);
     }
 
     @Override
@@ -66,7 +70,11 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
                 }
             }
             case LayerInput.Tick() -> {
-                if (env.nowNs() >= deadlineNs) {
+                DialOrder paid = unpaid;
+                if (paid != null && env.nowNs() >= dialNs) {
+                    dialNs = Env.NEVER;
+                    ready(paid, env);
+                } else if (env.nowNs() >= deadlineNs) {
                     fail("timeout", "whoever asked did not come to an end", env);
                 }
             }
@@ -109,7 +117,8 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
         }
         owedBytes -= bytes;
         if (owedBytes <= 0) {
-            ready(waits, env);
+            over = true;
+            dialNs = env.nowNs() + env.random().nextLong(SPREAD_NS);
         }
     }
 
@@ -154,6 +163,7 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
 
     private void fail(String code, String reason, Env<? super LayerOutput<DialOrder>> env) {
         over = true;
+        dialNs = Env.NEVER;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("autonat-" + code, reason));
     }

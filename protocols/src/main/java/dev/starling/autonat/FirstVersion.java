@@ -118,6 +118,9 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         List<Multiaddr> addresses = new ArrayList<>();
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
+            if (in.field() == 1 && in.number() != 0) {
+                throw new IllegalArgumentException("an answer in place of a question");
+            }
             if (in.field() == 2) {
                 ProtoReader dial = in.message();
                 while (dial.next()) {

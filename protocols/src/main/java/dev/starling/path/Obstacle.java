@@ -16,8 +16,8 @@ final class Obstacle {
 
     /** Both have UDP, and did not find each other. */
     static String between(Outlook.View own, PathMessage.Facts theirs) {
-        String sides = "this side is " + side(own.seen(), own.facing()) + ", the other "
-                + side(theirs.seen(), theirs.facing());
+        String sides = "this side is " + side(own.seen(), own.facing()).text() + ", the other "
+                + side(theirs.seen(), theirs.facing()).text();
         if (own.seen().ip().equals(theirs.seen().ip())) {
             return sides + ": it does not pass on what comes from inside; in one local network --mdns helps";
         }
@@ -25,8 +25,8 @@ final class Obstacle {
         return sides + (hopeless ? ": no port can be foreseen" : ": no datagram has got through so far") + ADVICE;
     }
 
-    private static String side(Endpoint seen, Facing facing) {
-        return "at " + seen.ip() + " behind " + kind(facing);
+    static Side side(Endpoint seen, Facing facing) {
+        return new Side(seen.ip(), kind(facing));
     }
 
     private static String kind(Facing facing) {

@@ -105,6 +105,16 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         return Optional.ofNullable(obstacle);
     }
 
+    /** This side, once the reflectors have answered. */
+    public Optional<Side> ownSide() {
+        return Optional.ofNullable(own).map(view -> Obstacle.side(view.seen(), view.facing()));
+    }
+
+    /** The other side, once it has told. */
+    public Optional<Side> otherSide() {
+        return Optional.ofNullable(theirs).map(facts -> Obstacle.side(facts.seen(), facts.facing()));
+    }
+
     @Override
     public long deadlineNs() {
         return switch (stage) {

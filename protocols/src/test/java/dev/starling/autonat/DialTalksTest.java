@@ -57,6 +57,8 @@ final class DialTalksTest {
             }
         }
 
+        long nowNs;
+
         @Override
         public void out(LayerOutput<R> output) {
             switch (output) {
@@ -75,7 +77,7 @@ final class DialTalksTest {
 
         @Override
         public long nowNs() {
-            return 0;
+            return nowNs;
         }
 
         @Override
@@ -119,6 +121,10 @@ final class DialTalksTest {
         End<DialOrder> server = new End<>(new DialServer(false, DialTalksTest::opinion));
         End<DialVerdict> client = new End<>(new DialAsker(List.of(ELSEWHERE), 7));
         client.talk(server);
+        assertThat(server.ready).as("not at a moment that the asker can choose").isEmpty();
+        server.nowNs = server.machine.deadlineNs();
+        assertThat(server.nowNs).isBetween(0L, 3_000_000_000L);
+        server.machine.handle(new LayerInput.Tick(), server);
         assertThat(server.ready).containsExactly(new DialOrder(0, ELSEWHERE, 7));
         assertThat(client.saidBytes).isBetween(30_000L, 102_000L);
 
@@ -195,5 +201,26 @@ final class DialTalksTest {
         DialVerdict nothing = new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty());
         assertThat(first.ready).containsExactly(nothing);
         assertThat(second.ready).containsExactly(nothing);
+    }
+
+    @Test
+    void nothing_is_paid_for_an_address_that_was_not_named() {
+        End<DialVerdict> client = new End<>(new DialAsker(List.of(HOME), 7));
+        client.machine.handle(
+                new LayerInput.FromBelow(LengthPrefixed.framed(new DialMessage.DataRequest(1, 30_000).encoded())),
+                client);
+        assertThat(client.failures).containsExactly("autonat-unexpected");
+        assertThat(client.saidBytes).isLessThan(100);
+    }
+
+    @Test
+    void an_answer_of_the_first_version_is_no_question() {
+        End<List<Multiaddr>> server = new End<>(
+                FirstVersion.answering(Identity.generate(new Random(1)).peerId()));
+        server.machine.handle(
+                new LayerInput.FromBelow(
+                        FirstVersion.answer(new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME)))),
+                server);
+        assertThat(server.failures).containsExactly("autonat1-malformed");
     }
 }

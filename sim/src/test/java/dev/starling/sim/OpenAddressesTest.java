@@ -3,12 +3,16 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.dht.Dht;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.PeerBook;
+import dev.starling.reach.Reach;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import java.nio.ByteBuffer;
@@ -136,5 +140,67 @@ final class OpenAddressesTest {
         world.run(SOON);
         assertThat(open().connect(peer.addresses(), Duration.ofSeconds(5)).remote())
                 .isEqualTo(peer.peerId());
+    }
+
+    private boolean serves(Dht dht) {
+        return dht.status().serving();
+    }
+
+    @Test
+    void behind_a_router_that_lets_in_only_those_it_knows_a_host_serves_no_kademlia_network() {
+        Peer peer = behind(NatKind.ARC, List.of(open(), open(), open()));
+        Dht dht = Dht.on(peer);
+        assertThat(world.runUntil(() -> serves(dht), SOON)).isFalse();
+        assertThat(peer.status().counters())
+                .as("those whom it has dialed get in")
+                .containsKey("host.reach-reached");
+        assertThat(Reach.doubtful(peer)).isNotEmpty();
+    }
+
+    @Test
+    void it_serves_in_the_moment_in_which_a_real_stranger_has_come() {
+        Peer peer = behind(NatKind.FULL, List.of(open()));
+        Dht dht = Dht.on(peer);
+        world.run(Duration.ofSeconds(33));
+        assertThat(serves(dht)).isFalse();
+        open().connect(outer(peer), Duration.ofSeconds(5));
+        assertThat(world.runUntil(() -> serves(dht), Duration.ofMillis(200))).isTrue();
+        assertThat(Reach.doubtful(peer)).isEmpty();
+    }
+
+    private Peer knowingOfOthers(NatKind nat) {
+        Peer peer = behind(nat, List.of(open()));
+        for (Peer other : List.of(open(), open(), open())) {
+            ProtocolHost host = ProtocolHost.of(peer);
+            List<Multiaddr> there = ProtocolHost.of(other).addresses();
+            host.book(book -> book.learned(
+                    other.peerId(), there, PeerBook.ANYBODY, host.home().nowNs()));
+        }
+        return peer;
+    }
+
+    @Test
+    void peers_that_it_only_knows_of_are_asked_as_strangers() {
+        Dht full = Dht.on(knowingOfOthers(NatKind.FULL));
+        assertThat(world.runUntil(() -> serves(full), Duration.ofSeconds(10))).isTrue();
+
+        Peer restricted = knowingOfOthers(NatKind.ARC);
+        Dht dht = Dht.on(restricted);
+        assertThat(world.runUntil(() -> !outer(restricted).isEmpty(), SOON)).isTrue();
+        assertThat(world.runUntil(() -> serves(dht), SOON)).isFalse();
+        assertThat(outer(restricted)).as("two strangers have tried in vain").isEmpty();
+    }
+
+    @Test
+    void a_server_without_ipv6_does_not_call_such_an_address_unreachable() {
+        Peer server = open();
+        Peer peer = world.peer(options -> options.srp(false)
+                .listen("/ip4/127.0.0.1/tcp/4001")
+                .announce("/ip6/2a01::7/tcp/4001")
+                .bootstrap(server.addresses().getFirst().toString()));
+        world.run(Duration.ofSeconds(30));
+        assertThat(peer.status().counters())
+                .containsKey("host.reach-not-tried")
+                .doesNotContainKey("host.reach-unreachable");
     }
 }

@@ -114,7 +114,7 @@ final class HostEvents implements AutoCloseable {
             case News.Reached(List<String> addresses) ->
                 console.result(
                         () -> JsonLine.event("reached").with("addrs", addresses),
-                        () -> "reached    at " + String.join(" ", addresses));
+                        () -> "reached    at " + String.join("\n           at ", addresses));
         }
     }
 

@@ -32,6 +32,9 @@ public final class HostSession implements AutoCloseable {
     /** What reasons say where the time has run out. */
     private static final List<String> LATE = List.of("in time", "too long", " yet");
 
+    /** And where they say what to do. */
+    private static final List<String> ADVISED = List.of("--bootstrap", "peers to begin with");
+
     private final Shell shell;
     private final Stop stop;
     private final World world;
@@ -147,6 +150,9 @@ public final class HostSession implements AutoCloseable {
 
     /** What to do, where the reason does not say it already. */
     private static String advice(String reason, Duration limit) {
+        if (ADVISED.stream().anyMatch(reason::contains)) {
+            return "";
+        }
         if (LATE.stream().anyMatch(reason::contains)) {
             return "; wait longer than " + Durations.text(limit) + " with --timeout";
         }

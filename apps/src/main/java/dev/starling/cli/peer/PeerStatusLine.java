@@ -9,6 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.World;
 import dev.starling.reach.Paths;
+import dev.starling.reach.Reach;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,12 +36,21 @@ final class PeerStatusLine {
                 .with("uptimeS", world.elapsed().minus(began).toSeconds())
                 .with("peerId", peer.peerId().toString())
                 .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
-                .with("reached", reached(addresses))
+                .with("reached", reached(sure(addresses)))
+                .with("nat", Reach.nat(peer).orElse(""))
                 .with("natType", status.natType())
                 .with("links", status.links().size())
                 .with("connections", peer.connections(), this::connection)
                 .within("counters", counters -> status.counters().forEach(counters::with))
                 .end();
+    }
+
+    private List<Multiaddr> sure(List<Multiaddr> addresses) {
+        List<Multiaddr> doubtful = Reach.doubtful(peer);
+        return addresses.stream()
+                .filter(address ->
+                        address.withoutPeerId().filter(doubtful::contains).isEmpty())
+                .toList();
     }
 
     /** By whom others are let in: everybody, everybody by way of a relay, or the local network. */

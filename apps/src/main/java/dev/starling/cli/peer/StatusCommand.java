@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
                     + " by which way.",
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"addrs\",\"reached\","
-                    + "\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
+                    + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
                     + "\"streams\"}],\"counters\"}."
         },
         footer = {"  starling status", "  starling status --json"})
@@ -67,6 +67,9 @@ public final class StatusCommand extends CliCommand {
                     default -> onlyHere(said.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
         said.path("addrs").forEach(address -> lines.add("  " + address.asString()));
+        if (!said.path("nat").asString("").isEmpty()) {
+            lines.add("seen         " + said.path("nat").asString());
+        }
         if (said.path("links").asLong() > 0) {
             lines.add("links        " + said.path("links").asLong() + " of the Stream Relay Protocol, NAT "
                     + said.path("natType").asString());
@@ -80,7 +83,8 @@ public final class StatusCommand extends CliCommand {
                 break;
             }
             lines.add("  " + (connection.path("direction").asString().equals("outbound") ? "to   " : "from ")
-                    + TerminalText.inline(connection.path("address").asString()) + "  "
+                    + TerminalText.inline(connection.path("address").asString()) + "/p2p/"
+                    + connection.path("peerId").asString() + "  "
                     + connection.path("method").asString() + ", "
                     + connection.path("streams").asLong() + " streams");
         }

@@ -1,5 +1,6 @@
 package dev.starling.peer.protocol;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.Pending;
@@ -43,6 +44,15 @@ public interface HostProtocol {
 
     /** Somebody wants a connection with a peer that is not reached at any known address. Who knows more, or can find out, says so. */
     default void search(PeerSearch search) {}
+
+    /**
+     * An application has called for a peer, and nobody has answered: what may be in the way and what helps, for people.
+     *
+     * @param addresses all that were tried or are known
+     */
+    default Optional<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
+        return Optional.empty();
+    }
 
     /** A new connection is secure and kept. On the connection's loop. */
     default void opened(HostConnection connection) {}

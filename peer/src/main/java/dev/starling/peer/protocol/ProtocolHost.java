@@ -1,5 +1,6 @@
 package dev.starling.peer.protocol;
 
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
@@ -61,6 +62,9 @@ public interface ProtocolHost {
     /** Where others reach this host, without its peer id. */
     List<Multiaddr> addresses();
 
+    /** Those of {@link #addresses} at which a socket of this machine listens. */
+    List<Multiaddr> bound();
+
     /** Those of {@link #addresses} that are of use to somebody who is seen at this address, and those that the user announces. */
     List<Multiaddr> addressesFor(Multiaddr observed);
 
@@ -86,6 +90,9 @@ public interface ProtocolHost {
      * there. On the home loop.
      */
     boolean beginsWith(PeerId peer);
+
+    /** Whether this host has dialed an address from a port on which it listens, as far as it remembers: some routers let in just those. */
+    boolean hasApproached(IpAddress ip);
 
     /** Whether this host has a way to dial such an address. */
     boolean dials(Multiaddr address);

@@ -53,6 +53,7 @@ final class Bootstrap {
     private long rounds;
     private long reached;
     private long failed;
+    private String lastFailure = "";
 
     /**
      * What a host lends it.
@@ -99,6 +100,16 @@ final class Bootstrap {
     /** Whether a round of dials is under way. */
     boolean isDialing() {
         return open > 0;
+    }
+
+    /** For people, where there is nobody who could be asked for a peer. */
+    Optional<String> trouble() {
+        if (addresses.isEmpty() || connections.getAsInt() > 0) {
+            return Optional.empty();
+        }
+        String what = lastFailure.isEmpty() ? addresses.getFirst() + ": no answer yet" : lastFailure;
+        return Optional.of("none of the peers to begin with is connected (" + what
+                + "): check that one runs, and that this network lets its port out; some let only 80 and 443 out");
     }
 
     /** There are more connections, or fewer. */
@@ -201,6 +212,7 @@ final class Bootstrap {
         @Override
         public void failed(PeerException why) {
             failed++;
+            lastFailure = String.valueOf(why.getMessage());
             closeOne();
         }
     }

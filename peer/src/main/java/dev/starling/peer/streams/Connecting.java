@@ -40,6 +40,9 @@ final class Connecting {
     interface Asker {
         void reached(HostedConnection connection);
 
+        /** What became of each address, before {@link #failed}. */
+        default void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {}
+
         void failed(PeerException why);
     }
 
@@ -155,6 +158,7 @@ final class Connecting {
     void unreachable(SwarmOutput.Unreachable why) {
         Waiting waits = waiting.remove(why.token());
         if (waits != null) {
+            waits.question.asker().tried(why.attempts());
             waits.question.asker().failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, waits.problems)));
         }
     }

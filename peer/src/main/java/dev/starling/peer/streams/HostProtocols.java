@@ -1,5 +1,6 @@
 package dev.starling.peer.streams;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection.Identified;
@@ -150,6 +151,13 @@ final class HostProtocols {
     /** On the home loop. */
     void search(PeerSearch search) {
         each(protocol -> protocol.search(search));
+    }
+
+    /** On the home loop. */
+    List<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
+        List<String> said = new ArrayList<>();
+        each(protocol -> protocol.whyUnreached(peer, addresses).ifPresent(said::add));
+        return said;
     }
 
     /** On the connection's loop. */

@@ -1,5 +1,6 @@
 package dev.starling.peer.streams;
 
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
@@ -50,6 +51,11 @@ record ProtocolDoor(
     }
 
     @Override
+    public List<Multiaddr> bound() {
+        return host.own().bound();
+    }
+
+    @Override
     public List<Multiaddr> addressesFor(Multiaddr observed) {
         return host.addressesFor(observed);
     }
@@ -77,6 +83,11 @@ record ProtocolDoor(
     @Override
     public boolean beginsWith(PeerId peer) {
         return swarm.beginsWith(peer);
+    }
+
+    @Override
+    public boolean hasApproached(IpAddress ip) {
+        return links.hasApproached(ip);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.PeerSearch;
+import dev.starling.swarm.SwarmOutput;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -138,6 +139,11 @@ final class Searches {
                         end();
                         question.asker().reached(connection);
                     }
+                }
+
+                @Override
+                public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
+                    question.asker().tried(attempts);
                 }
 
                 @Override

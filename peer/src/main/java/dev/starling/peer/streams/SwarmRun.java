@@ -147,7 +147,11 @@ final class SwarmRun implements ConnectionFate {
     private void out(SwarmOutput output) {
         switch (output) {
             case SwarmOutput.Dial(long link, Multiaddr address, Optional<PeerId> expected) ->
-                dial(new Attempt(link, address, expected, spoken.of(address, expected)));
+                dial(new Attempt(
+                        link,
+                        address,
+                        expected,
+                        spoken.of(address, expected, host.transports().meets(address))));
             case SwarmOutput.Admit(long link) -> with(link, this::admit);
             case SwarmOutput.Keep keep -> with(keep.link(), this::keep);
             case SwarmOutput.Drop(long link, String code, String reason) -> drop(link, code, reason);
@@ -486,45 +490,9 @@ final class SwarmRun implements ConnectionFate {
 
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean anew, Duration timeout) {
         long token = tokens.incrementAndGet();
-        Pending<HostedConnection> result = new Pending<>(host.waitPoint());
-        Connecting.Asker asker = new Connecting.Asker() {
-            @Override
-            public void reached(HostedConnection connection) {
-                if (!result.complete(connection) && anew) {
-                    // He has given up in this moment, and nobody else knows of it.
-                    connection.close();
-                }
-            }
-
-            @Override
-            public void failed(PeerException why) {
-                result.fail(why);
-            }
-        };
-        home.execute(() -> searches.ask(token, new Connecting.Question(peer, to, anew, timeout.toNanos(), asker)));
-        // The machine ends it in time; the margin is for a loop that is busy.
-        Optional<HostedConnection> connection;
-        try {
-            connection = result.await(timeout.plusSeconds(2));
-        } catch (PeerException e) {
-            if (e.code() == PeerException.Code.INTERRUPTED) {
-                result.fail(e);
-                home.execute(() -> searches.giveUp(token));
-            }
-            throw e;
-        }
-        if (connection.isPresent()) {
-            return connection.get();
-        }
-        PeerException late = new PeerException(
-                PeerException.Code.TIMEOUT,
-                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within " + timeout);
-        if (!result.fail(late)) {
-            // It has come in this moment: somebody has to own it.
-            return result.await(Duration.ZERO).orElseThrow(() -> late);
-        }
-        home.execute(() -> searches.giveUp(token));
-        throw late;
+        ConnectCall call = new ConnectCall(host, book, bootstrap, peer, anew);
+        home.execute(() -> searches.ask(token, new Connecting.Question(peer, to, anew, timeout.toNanos(), call)));
+        return call.await(to, timeout, () -> home.execute(() -> searches.giveUp(token)));
     }
 
     /** Whether all connections that counted are gone, with all that was written to them. */

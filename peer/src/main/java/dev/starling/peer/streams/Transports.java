@@ -1,6 +1,7 @@
 package dev.starling.peer.streams;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
@@ -14,6 +15,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.streams.known.Recent;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +43,16 @@ final class Transports implements LinkDriver {
         record Port(int number) implements From {}
     }
 
+    private static final int APPROACHED_MAX = 4096;
+
     private final LinkDriver world;
     private final List<Transport> others = new CopyOnWriteArrayList<>();
 
     private final BiConsumer<String, RuntimeException> failed;
     private final Map<Multiaddr, From> ports = new ConcurrentHashMap<>();
+
+    /** To whom something may have gone from a port on which we listen. */
+    private final Recent<IpAddress, Boolean> approached = new Recent<>(APPROACHED_MAX);
 
     /** @param failed told of what transports of protocols throw */
     Transports(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
@@ -119,6 +126,9 @@ final class Transports implements LinkDriver {
         // The world wants a place; whom others are to lead to may stand behind it, as with a relay.
         Multiaddr place = address.withoutPeerId().orElse(address);
         From from = ports.get(place);
+        if (from == null || from instanceof From.Listens) {
+            approach(place);
+        }
         if (from == null) {
             return world.dial(place, connected, failure);
         }
@@ -127,6 +137,15 @@ final class Transports implements LinkDriver {
             case From.Any() -> world.dialFromAnyPort(place, connected, failure);
             case From.Port(int number) -> world.dialFromPort(number, place, connected, failure);
         };
+    }
+
+    private void approach(Multiaddr place) {
+        place.endpoint().ifPresent(at -> approached.put(at.ip(), true));
+    }
+
+    /** Whether a router that lets in only those who were sent to may let this address in. */
+    boolean hasApproached(IpAddress ip) {
+        return approached.get(ip) != null;
     }
 
     private static List<Multiaddr> places(List<Multiaddr> addresses) {
@@ -161,6 +180,7 @@ final class Transports implements LinkDriver {
 
     @Override
     public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        approach(address);
         return world.dialFromOwnPort(address.withoutPeerId().orElse(address), connected, failure);
     }
 
@@ -171,6 +191,7 @@ final class Transports implements LinkDriver {
 
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        approach(address);
         return world.meet(address.withoutPeerId().orElse(address), connected, failure);
     }
 

@@ -24,16 +24,20 @@ public final class SpokenSecurity {
 
     /**
      * What is most likely spoken there; empty where nothing is known. Who speaks one only has no choice; and over a relay, where a round
-     * trip is a long one, our first is worth an attempt.
+     * trip is a long one, our first is worth an attempt, as it is with whom a relay has just introduced.
+     *
+     * @param meeting whether the other side dials us at this moment
      */
-    public Optional<String> of(Multiaddr address, Optional<PeerId> peer) {
+    public Optional<String> of(Multiaddr address, Optional<PeerId> peer, boolean meeting) {
         if (!several()) {
             return Optional.of(ours.getFirst());
         }
         Optional<String> byPeer = peer.map(known::get);
         return byPeer.or(() ->
                         Optional.ofNullable(known.get(address.withoutPeerId().orElse(address))))
-                .or(() -> address.has(MultiaddrProtocol.P2P_CIRCUIT) ? Optional.of(ours.getFirst()) : Optional.empty());
+                .or(() -> meeting || address.has(MultiaddrProtocol.P2P_CIRCUIT)
+                        ? Optional.of(ours.getFirst())
+                        : Optional.empty());
     }
 
     /** What was known led to no secure connection: the next time all are proposed. */

@@ -1,0 +1,187 @@
+package dev.starling.reach;
+
+import dev.starling.autonat.DialAsker;
+import dev.starling.autonat.DialVerdict;
+import dev.starling.autonat.FirstVersion;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peerstore.PeerBook;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a real stranger gets in. Whoever dials us back is somebody whom we have dialed, and an address-restricted router lets in just those.
+ * So it takes a connection from an address to which nothing has gone from our port: somebody's own, or that of a peer whom we only know
+ * of, dial from another port, and ask to dial back. On the home loop, except where it says otherwise.
+ */
+final class Strangers implements HostProtocol {
+    private static final long SECOND = 1_000_000_000L;
+    /** Between two that are asked; a question takes no longer. */
+    private static final long PAUSE_NS = 20 * SECOND;
+
+    private static final long ROUND_NS = 900 * SECOND;
+    private static final int ASKED_MAX = 8;
+    private static final Duration DIAL_WITHIN = Duration.ofSeconds(5);
+
+    private final SeenAddresses seen;
+    private final OpenAddresses open;
+    private volatile @Nullable ProtocolHost host;
+    private LinkLoop.@Nullable Timer next;
+    private boolean planned;
+    /** In this round. */
+    private final Set<PeerId> asked = new HashSet<>();
+    /** Made to ask, until the other side has said what it speaks. */
+    private @Nullable HostConnection visit;
+
+    Strangers(SeenAddresses seen, OpenAddresses open) {
+        this.seen = seen;
+        this.open = open;
+    }
+
+    private ProtocolHost host() {
+        return Objects.requireNonNull(host);
+    }
+
+    @Override
+    public void begin(ProtocolHost given) {
+        host = given;
+        next = given.home().timer(this::due);
+        open.watch(this::look);
+    }
+
+    /** On the connection's loop. */
+    @Override
+    public void opened(HostConnection connection) {
+        ProtocolHost present = host;
+        if (present != null && !connection.outbound() && isStranger(connection.remoteAddress())) {
+            present.home().execute(() -> came(connection));
+        }
+    }
+
+    private boolean isStranger(Multiaddr address) {
+        return SeenAddresses.isPublic(address)
+                && !host().hasApproached(address.endpoint().orElseThrow().ip());
+    }
+
+    /** A port that a search has found is not one at which we listen. */
+    private void came(HostConnection connection) {
+        Multiaddr door = connection.localAddress();
+        Optional<Integer> port = door.endpoint().map(Endpoint::port);
+        boolean listens = host().bound().stream()
+                .anyMatch(own -> own.endpoint().map(Endpoint::port).equals(port));
+        if (listens) {
+            seen.by(1).stream()
+                    .filter(address -> SeenAddresses.spoken(address).equals(SeenAddresses.spoken(door)))
+                    .forEach(open::strangerCame);
+        }
+    }
+
+    private void look() {
+        if (!planned && !open.doubtful().isEmpty()) {
+            plan(SECOND);
+        }
+    }
+
+    private void plan(long inNs) {
+        planned = true;
+        Objects.requireNonNull(next).at(host().home().nowNs() + inNs);
+    }
+
+    private void due() {
+        planned = false;
+        visit = null;
+        if (open.doubtful().isEmpty()) {
+            asked.clear();
+        } else if (asked.size() >= ASKED_MAX) {
+            asked.clear();
+            plan(ROUND_NS);
+        } else {
+            plan(PAUSE_NS);
+            host().book(this::visitOne);
+        }
+    }
+
+    private void visitOne(PeerBook book) {
+        List<PeerId> known = new ArrayList<>(book.peers());
+        known.removeAll(asked);
+        host().connections().forEach(connection -> known.remove(connection.remote()));
+        for (PeerId peer : known.reversed()) {
+            List<Multiaddr> all = book.addresses(peer, host().home().nowNs());
+            if (!all.isEmpty() && all.stream().allMatch(this::isStranger)) {
+                asked.add(peer);
+                host().connectDirectly(peer, all, /* meeting= */ false, DIAL_WITHIN, new Visit());
+                return;
+            }
+        }
+    }
+
+    private final class Visit implements ProtocolHost.Answer {
+        @Override
+        public void connected(HostConnection connection) {
+            visit = connection;
+        }
+
+        @Override
+        public void failed(PeerException why) {
+            host().count("stranger-not-met");
+        }
+    }
+
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        HostConnection made = visit;
+        if (made == null || made.number() != connection.number()) {
+            return;
+        }
+        visit = null;
+        open.doubtful().stream().findFirst().ifPresent(address -> ask(connection, address));
+    }
+
+    /** That it comes is the proof, so the number is not looked at. */
+    private void ask(HostConnection server, Multiaddr address) {
+        StreamUse.Result<DialVerdict> answer = new StreamUse.Result<>() {
+            @Override
+            public void ready(DialVerdict verdict) {
+                if (verdict.outcome() == DialVerdict.Outcome.UNREACHABLE) {
+                    server.remoteAddress()
+                            .endpoint()
+                            .ifPresent(from -> host().home()
+                                    .execute(() -> open.strangerMissed(
+                                            address, from.ip().prefix())));
+                }
+            }
+
+            @Override
+            public void ended(String code, String reason) {}
+        };
+        if (server.speaks(DialAsker.PROTOCOL)) {
+            DialAsker asker =
+                    new DialAsker(List.of(address), host().home().random().nextLong());
+            server.loop().execute(() -> server.open(List.of(DialAsker.PROTOCOL), new StreamUse<>(asker, answer)));
+        } else if (server.speaks(FirstVersion.PROTOCOL)) {
+            FirstVersion<DialVerdict> asker =
+                    FirstVersion.asking(host().identity().peerId(), List.of(address));
+            server.loop().execute(() -> server.open(List.of(FirstVersion.PROTOCOL), new StreamUse<>(asker, answer)));
+        }
+    }
+
+    @Override
+    public void end() {
+        Objects.requireNonNull(next).at(Env.NEVER);
+    }
+}

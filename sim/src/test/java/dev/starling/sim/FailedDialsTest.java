@@ -1,0 +1,114 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.Reach;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A dial that nobody answers says what stands before both sides, as far as anybody can know, and what helps. */
+final class FailedDialsTest {
+    private static final Duration SOON = Duration.ofSeconds(8);
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(5).quic();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer relay() {
+        return world.peer(options -> options.srp(false)
+                .listen("/ip4/0.0.0.0/tcp/4001")
+                .protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE))));
+    }
+
+    private Peer behind(NatKind nat, Peer... relays) {
+        world.nextNat(nat);
+        Peer peer = world.peer(options -> {
+            options.srp(false).listen("/ip4/0.0.0.0/tcp/4001");
+            for (Peer relay : relays) {
+                options.bootstrap(relay.addresses().getFirst().toString());
+            }
+        });
+        world.run(Duration.ofSeconds(2));
+        return peer;
+    }
+
+    private static String why(Peer caller, String address) {
+        PeerException failure = catchThrowableOfType(
+                PeerException.class, () -> caller.connect(List.of(Multiaddr.parse(address)), SOON));
+        assertThat(failure.code()).isEqualTo(PeerException.Code.UNREACHABLE);
+        return failure.getMessage();
+    }
+
+    @Test
+    void the_own_nat_is_known_from_those_who_see_it() {
+        Peer one = relay();
+        Peer other = relay();
+        String nobody = "/p2p/" + world.newIdentity().peerId();
+        assertThat(why(behind(NatKind.PRC, one), nobody))
+                .containsPattern("no-reservation.*this side is at [0-9.]+ behind a router that keeps its ports")
+                .contains("the other does not run, or is behind a NAT of unknown kind", "same relay");
+        assertThat(why(behind(NatKind.SYM, one), nobody)).contains("changes its ports, perhaps a symmetric one");
+        assertThat(why(behind(NatKind.SYM, one, other), nobody)).contains("behind a symmetric NAT, the other");
+        Peer open = behind(NatKind.OPEN, one);
+        other.connect(open.addresses(), SOON);
+        world.run(SOON);
+        assertThat(why(open, nobody)).contains("this side is at the public address");
+    }
+
+    @Test
+    void both_are_known_where_the_two_have_met_before() {
+        Peer relay = relay();
+        Peer called = behind(NatKind.SYMSEQ, relay);
+        Peer caller = behind(NatKind.SYM, relay);
+        caller.connect(List.of(Multiaddr.parse("/p2p/" + called.peerId())), SOON);
+        world.run(Duration.ofSeconds(3));
+        called.close();
+        world.run(Duration.ofSeconds(3));
+        assertThat(why(caller, "/p2p/" + called.peerId()))
+                .containsPattern(
+                        "this side is at [0-9.]+ behind a symmetric NAT with random ports, the other was at [0-9.]+"
+                                + " behind a symmetric NAT with sequential ports");
+    }
+
+    @Test
+    void a_routers_address_that_lets_nobody_in_is_named() {
+        String router = Reach.nat(behind(NatKind.PRC, relay())).orElseThrow().split(" ", -1)[1];
+        assertThat(why(behind(NatKind.PRC), "/ip4/" + router + "/tcp/4001"))
+                .contains(
+                        "starling netcheck",
+                        "the other at " + router + " does not run, or is behind a NAT",
+                        "--map-ports");
+    }
+
+    @Test
+    void who_has_reached_nobody_to_begin_with_is_told_that() {
+        Peer relay = relay();
+        String address =
+                relay.addresses().getFirst().withoutPeerId().orElseThrow().toString();
+        world.crash(relay);
+        Peer caller = world.peer(options -> options.srp(false).bootstrap(address));
+        assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
+                .contains("none of the peers to begin with is connected", address);
+    }
+
+    @Test
+    void no_nat_is_blamed_on_this_machine_nor_where_somebody_else_answers() {
+        Peer relay = relay();
+        Peer caller = behind(NatKind.PRC, relay);
+        assertThat(why(caller, "/ip4/127.0.0.1/tcp/9")).doesNotContain("NAT");
+        Multiaddr there = relay().addresses().getFirst().withoutPeerId().orElseThrow();
+        assertThat(why(caller, there + "/p2p/" + world.newIdentity().peerId())).doesNotContain("NAT");
+    }
+}
