@@ -10,9 +10,12 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,10 @@ public final class Questions<T> {
         }
     }
 
+    /** The numbers that RFC 3489, 5780, 8489 and 8656 have given out or set aside. */
+    private static final Set<Integer> KNOWN =
+            IntStream.rangeClosed(1, StunAttribute.RESPONSE_PORT).boxed().collect(Collectors.toUnmodifiableSet());
+
     private final StunPatience patience;
     private final Map<Bytes, Question<T>> open = new LinkedHashMap<>();
     private final EnumMap<StunRejection, Long> rejected = new EnumMap<>(StunRejection.class);
@@ -84,6 +91,12 @@ public final class Questions<T> {
     /** The answer that a datagram is; null when it is none, which is counted. */
     @Nullable
     public Answer<T> received(int socket, Endpoint from, byte[] data) {
+        return received(socket, from, data, any -> true);
+    }
+
+    /** The same where answers have to be signed: one that is not is as if it had never come, and the request is repeated. */
+    @Nullable
+    public Answer<T> received(int socket, Endpoint from, byte[] data, Predicate<StunMessage> signed) {
         StunMessage message = read(data);
         if (message == null) {
             return null;
@@ -97,6 +110,12 @@ public final class Questions<T> {
         }
         if (question.path.answered() != socket || !question.path.from().test(from)) {
             return refuse(StunRejection.WRONG_SOURCE);
+        }
+        if (!signed.test(message)) {
+            return refuse(StunRejection.UNSIGNED);
+        }
+        if (!message.unknown(KNOWN).isEmpty()) {
+            return refuse(StunRejection.UNKNOWN_ATTRIBUTE);
         }
         open.remove(message.transaction());
         return new Answer<>(question.name, from, message);

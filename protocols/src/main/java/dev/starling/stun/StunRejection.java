@@ -15,7 +15,11 @@ enum StunRejection {
     /** No request of ours has this id, or not any more: forged, repeated or very late. */
     UNKNOWN_TRANSACTION,
     /** The id is right, but the answer comes from elsewhere or to another socket than it has to. */
-    WRONG_SOURCE;
+    WRONG_SOURCE,
+    /** An answer that has to be understood in a part that is not (RFC 8489 §6.3.3). */
+    UNKNOWN_ATTRIBUTE,
+    /** An answer that is not signed as its request was (RFC 8489 §9.2.5). */
+    UNSIGNED;
 
     /** The name in counters: lower case with dashes. */
     String code() {

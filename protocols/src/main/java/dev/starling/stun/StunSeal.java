@@ -83,6 +83,11 @@ public enum StunSeal {
         return MessageDigest.isEqual(expected, Arrays.copyOfRange(message, start, start + length));
     }
 
+    /** The integrity by which a message is judged: SHA-256 where it has that (RFC 8489 §9.2.4). */
+    public static StunSeal of(byte[] message) {
+        return SHA256.isOn(message) ? SHA256 : SHA1;
+    }
+
     /** Over all that comes before it; the header already counts it in. */
     private byte[] hmac(byte[] message, int until, Bytes key) {
         byte[] part = message.length == until ? message : Arrays.copyOf(message, until);

@@ -2,7 +2,10 @@ package dev.starling.turn;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,12 +55,18 @@ final class Channels {
     /** A permission lives for 300 s (RFC 8656 §9). */
     private static final long RENEW_NS = 240_000_000_000L;
 
+    /** A server keeps a binding for ten minutes, and number and peer stay together for five more (RFC 8656 §12). */
+    private static final long RESTS_NS = 900_000_000_000L;
+
     private static final int PEERS_MAX = 1024;
     private static final int NUMBERS = Turn.CHANNEL_MAX - Turn.CHANNEL_MIN + 1;
 
     private final Map<Endpoint, Channel> byPeer = new LinkedHashMap<>();
     private final Map<Integer, Channel> byNumber = new HashMap<>();
-    private int made;
+    /** The numbers of channels that have ended here; there is room for all. */
+    private final ExpiringMap<Endpoint, Integer> resting = new ExpiringMap<>(NUMBERS);
+
+    private final BitSet taken = new BitSet();
 
     Channels() {}
 
@@ -75,26 +84,34 @@ final class Channels {
         return List.copyOf(byPeer.keySet());
     }
 
-    /** With a number that no other peer had of late, since the server may remember it; null where there are too many. */
+    boolean hasAnyAt(IpAddress ip) {
+        return byPeer.keySet().stream().anyMatch(peer -> peer.ip().equals(ip));
+    }
+
+    /** With the number that this peer had of late, or one that no other had; null where there are too many. */
     @Nullable
     Channel add(Endpoint peer, long nowNs) {
+        resting.expire(nowNs).forEach(left -> taken.clear(left.value() - Turn.CHANNEL_MIN));
         if (byPeer.size() >= PEERS_MAX) {
             return null;
         }
-        int number;
-        do {
-            number = Turn.CHANNEL_MIN + made++ % NUMBERS;
-        } while (byNumber.containsKey(number));
+        Integer before = resting.remove(peer, nowNs);
+        int number = before == null ? Turn.CHANNEL_MIN + taken.nextClearBit(0) : before;
+        if (number > Turn.CHANNEL_MAX) {
+            return null;
+        }
+        taken.set(number - Turn.CHANNEL_MIN);
         Channel added = new Channel(number, peer, nowNs);
         byPeer.put(peer, added);
         byNumber.put(number, added);
         return added;
     }
 
-    void remove(Endpoint peer) {
+    void remove(Endpoint peer, long nowNs) {
         Channel gone = byPeer.remove(peer);
         if (gone != null) {
             byNumber.remove(gone.number);
+            resting.put(peer, gone.number, nowNs + RESTS_NS);
         }
     }
 
@@ -107,7 +124,7 @@ final class Channels {
             }
             channel.renewNs = Env.NEVER;
             if (nowNs - channel.usedNs > 2 * RENEW_NS) {
-                remove(channel.peer);
+                remove(channel.peer, nowNs);
             } else {
                 due.add(channel.peer);
             }

@@ -118,7 +118,9 @@ final class Desk {
         Optional<Bytes> token = request.value(StunAttribute.RESERVATION_TOKEN);
         Optional<Bytes> even = request.value(StunAttribute.EVEN_PORT);
         Optional<Integer> family = request.number(StunAttribute.REQUESTED_ADDRESS_FAMILY);
-        if (transport.isEmpty() || (token.isPresent() && (even.isPresent() || family.isPresent()))) {
+        if (transport.isEmpty()
+                || (token.isPresent() && (even.isPresent() || family.isPresent()))
+                || isWrongSecondFamily(request)) {
             return refused(reply, env, 400, "Bad Request");
         }
         if ((transport.get() & 0xff << 24) != Turn.UDP) {
@@ -142,6 +144,15 @@ final class Desk {
         held.merge(user, 1, Integer::sum);
         sockets.find(port(even), new Opening(reply, user), env);
         return true;
+    }
+
+    /** Only IPv6 can be asked for in addition, and with no other wish for the address (§7.2, steps 5 to 9). */
+    private static boolean isWrongSecondFamily(StunMessage request) {
+        return request.value(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).isPresent()
+                && (request.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).orElse(0) >>> 24 != FAMILY_6
+                        || request.value(StunAttribute.RESERVATION_TOKEN).isPresent()
+                        || request.value(StunAttribute.REQUESTED_ADDRESS_FAMILY).isPresent()
+                        || port(request.value(StunAttribute.EVEN_PORT)) == RelaySockets.Port.PAIR);
     }
 
     /** What becomes of the sockets that a client waits for. */
@@ -183,6 +194,13 @@ final class Desk {
     }
 
     private boolean lend(Reply reply, Gate.User user, RelaySockets.Lot lot, Env<? super DatagramOutput<Void>> env) {
+        if (sockets.isBroken(lot.socket())) {
+            sockets.close(lot.socket(), env);
+            if (lot.isPair()) {
+                sockets.close(lot.next(), env);
+            }
+            return full(reply, env);
+        }
         Endpoint relayed = new Endpoint(peers.own(), lot.at().port());
         Allocation made = new Allocation(
                 reply.client(), user, reply.request().transaction(), lot.socket(), relayed, limits.peers());
@@ -211,6 +229,11 @@ final class Desk {
         List<StunAttribute> all = new ArrayList<>();
         all.add(StunAttribute.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS, made.relayed, transaction));
         all.add(StunAttribute.number(StunAttribute.LIFETIME, seconds));
+        if (reply.request().value(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).isPresent()) {
+            // The family that is missing, and 440 as its class and number (§18.12).
+            int missing = made.relayed.ip().v4() ? FAMILY_6 : FAMILY_4;
+            all.add(StunAttribute.number(StunAttribute.ADDRESS_ERROR_CODE, missing << 24 | 4 << 8 | 40));
+        }
         made.token.ifPresent(value -> all.add(new StunAttribute(StunAttribute.RESERVATION_TOKEN, value)));
         all.add(StunAttribute.xorAddress(
                 StunAttribute.XOR_MAPPED_ADDRESS, reply.client().at(), transaction));
@@ -309,6 +332,11 @@ final class Desk {
 
     void failed(int socket, Env<? super DatagramOutput<Void>> env) {
         sockets.failed(socket, env);
+        Allocation lost = bySocket.get(socket);
+        if (lost != null) {
+            byClient.remove(lost.client, env.nowNs());
+            end(lost, env);
+        }
     }
 
     /** Takes back what nobody has asked to keep. */

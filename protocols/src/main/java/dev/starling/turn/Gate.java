@@ -43,7 +43,7 @@ final class Gate {
 
     /** @param lent what the asker has already: credentials that were good when it was lent stay good for it */
     Verdict check(StunMessage request, byte[] data, Endpoint from, @Nullable Allocation lent, Env<?> env) {
-        if (!StunSeal.SHA1.isOn(data)) {
+        if (!StunSeal.of(data).isOn(data)) {
             return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
         }
         Optional<String> name = request.text(StunAttribute.USERNAME);
@@ -54,7 +54,7 @@ final class Gate {
             return new Refused(BAD_REQUEST, "Bad Request", false);
         }
         Optional<Bytes> key = users.key(name.get(), lent == null ? env.epochMs() : lent.sinceMs);
-        if (key.isEmpty() || !StunSeal.SHA1.isValid(data, key.get())) {
+        if (key.isEmpty() || !StunSeal.of(data).isValid(data, key.get())) {
             return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
         }
         if (!nonces.isFresh(nonce.get(), from, env)) {

@@ -45,6 +45,7 @@ final class RelaySockets {
     private record Search(Port port, int triesLeft, int first, Endpoint at, Answer answer) {}
 
     private final BitSet taken = new BitSet();
+    private final BitSet broken = new BitSet();
     private final Map<Integer, Search> searches = new HashMap<>();
 
     RelaySockets() {
@@ -81,11 +82,13 @@ final class RelaySockets {
     }
 
     void failed(int socket, Env<? super DatagramOutput<Void>> env) {
-        taken.clear(socket);
         Search search = searches.remove(socket);
         if (search == null) {
+            // It was open: its number stays with whoever has it, or another client would get what is meant for him.
+            broken.set(socket, taken.get(socket));
             return;
         }
+        taken.clear(socket);
         if (search.first != NONE) {
             close(search.first, env);
         }
@@ -104,7 +107,13 @@ final class RelaySockets {
         }
     }
 
+    /** Whether it has failed since it was opened. */
+    boolean isBroken(int socket) {
+        return broken.get(socket);
+    }
+
     void close(int socket, Env<? super DatagramOutput<Void>> env) {
+        broken.clear(socket);
         taken.clear(socket);
         env.out(new DatagramOutput.CloseSocket<>(socket));
     }

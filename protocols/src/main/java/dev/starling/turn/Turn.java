@@ -1,8 +1,10 @@
 package dev.starling.turn;
 
 import dev.starling.core.Bytes;
+import dev.starling.stun.StunAttribute;
 import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The words of RFC 8656 that both sides use: methods, errors, and the frames of channels. */
@@ -18,6 +20,7 @@ final class Turn {
     static final int UDP = 17 << 24;
 
     static final int UNAUTHORIZED = 401;
+    static final int ALLOCATION_MISMATCH = 437;
     static final int STALE_NONCE = 438;
 
     static final int CHANNEL_MIN = 0x4000;
@@ -26,6 +29,14 @@ final class Turn {
     static final int OLD_CHANNEL_MAX = 0x7ffe;
 
     static final int CHANNEL_HEADER_BYTES = 4;
+
+    /** An indication with more than this that has to be understood is dropped (RFC 8489 §6.3.2); DONT-FRAGMENT is such a one here. */
+    static final Set<Integer> OF_INDICATIONS = Set.of(
+            StunAttribute.XOR_PEER_ADDRESS,
+            StunAttribute.DATA,
+            StunAttribute.USERNAME,
+            StunAttribute.REALM,
+            StunAttribute.NONCE);
 
     private Turn() {}
 

@@ -70,6 +70,7 @@ public final class TurnClientMachine
     }
 
     private static final long SECOND = 1_000_000_000L;
+    private static final String UNSIGNED = "the server's answer is not signed with the password";
     private static final int TRIES = 3;
     private static final int SECONDS_DEFAULT = 600;
     /** A NAT forgets who is silent for longer (RFC 8445 §11). */
@@ -88,6 +89,9 @@ public final class TurnClientMachine
     private @Nullable Bytes key;
     private long refreshNs = Env.NEVER;
     private long greetNs = Env.NEVER;
+    /** Whether all answers since the last good one were not signed. */
+    private boolean unsigned;
+
     private boolean borrowed;
     private boolean over;
 
@@ -166,19 +170,33 @@ public final class TurnClientMachine
             indication(data, env);
             return;
         }
-        Questions.Answer<Wish> answer = questions.received(0, from, data);
+        Questions.Answer<Wish> answer = questions.received(0, from, data, said -> isSigned(said, data));
         if (answer == null || over) {
             return;
         }
         StunMessage message = answer.message();
-        Bytes signed = key;
+        unsigned = false;
         if (message.type() == StunMessage.Type.ERROR) {
             failed(answer.name(), message, env);
-        } else if (signed == null || !StunSeal.SHA1.isValid(data, signed)) {
-            end(0, "the server's answer is not signed with the password", env);
+        } else if (key == null) {
+            end(0, UNSIGNED, env);
         } else {
             granted(answer.name(), message, env);
         }
+    }
+
+    /** Only what asks for a password or a nonce cannot be. */
+    private boolean isSigned(StunMessage answer, byte[] data) {
+        Bytes signed = key;
+        int code = answer.type() == StunMessage.Type.ERROR
+                ? answer.failure().map(StunMessage.Failure::code).orElse(0)
+                : 0;
+        boolean good = signed == null
+                || code == Turn.UNAUTHORIZED
+                || code == Turn.STALE_NONCE
+                || StunSeal.of(data).isValid(data, signed);
+        unsigned |= !good;
+        return good;
     }
 
     private static boolean isIndication(byte[] data) {
@@ -191,7 +209,12 @@ public final class TurnClientMachine
             StunMessage message = StunCodec.decode(data);
             Optional<Endpoint> peer = message.xorAddress(StunAttribute.XOR_PEER_ADDRESS);
             Optional<Bytes> content = message.value(StunAttribute.DATA);
-            if (message.method() == Turn.DATA && peer.isPresent() && content.isPresent()) {
+            // RFC 8656 §11.4: not from somebody whom we have not named, whatever the server lets in.
+            boolean named = peer.filter(at -> channels.hasAnyAt(at.ip())).isPresent();
+            if (message.method() == Turn.DATA
+                    && named
+                    && content.isPresent()
+                    && message.unknown(Turn.OF_INDICATIONS).isEmpty()) {
                 tell(new Event.Came(peer.get(), content.get().toArray()), env);
             }
         } catch (IllegalArgumentException malformed) {
@@ -244,8 +267,8 @@ public final class TurnClientMachine
                 return;
             }
         }
-        if (wish instanceof Wish.Bind(int tries, Endpoint peer)) {
-            channels.remove(peer);
+        if (failure.code() != Turn.ALLOCATION_MISMATCH && wish instanceof Wish.Bind(int tries, Endpoint peer)) {
+            channels.remove(peer, env.nowNs());
             tell(new Event.Refused(peer, failure.code(), failure.reason()), env);
         } else {
             end(failure.code(), failure.reason(), env);
@@ -297,10 +320,10 @@ public final class TurnClientMachine
     private void tick(Env<? super DatagramOutput<Event>> env) {
         for (Wish silent : questions.again(env)) {
             if (silent instanceof Wish.Bind(int tries, Endpoint peer)) {
-                channels.remove(peer);
+                channels.remove(peer, env.nowNs());
                 tell(new Event.Refused(peer, 0, "the server does not answer"), env);
             } else {
-                end(0, server + " does not answer", env);
+                end(0, unsigned ? UNSIGNED : server + " does not answer", env);
             }
         }
         if (!over && refreshNs <= env.nowNs()) {

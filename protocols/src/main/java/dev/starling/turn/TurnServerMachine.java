@@ -124,7 +124,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             Optional<Bytes> content = message.value(StunAttribute.DATA);
             if (peer.isEmpty()
                     || content.isEmpty()
-                    || message.value(StunAttribute.DONT_FRAGMENT).isPresent()) {
+                    || !message.unknown(Turn.OF_INDICATIONS).isEmpty()) {
                 drop(Dropped.MALFORMED);
             } else {
                 toPeer(client, peer.get(), content.get().toArray(), env);

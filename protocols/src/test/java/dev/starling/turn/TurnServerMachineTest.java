@@ -238,4 +238,62 @@ class TurnServerMachineTest {
         assertThat(peers.mayBe(IpAddress.parse("2002:7f00:1::1"))).isFalse();
         assertThat(peers.mayBe(IpAddress.parse("2001:db8::2"))).isTrue();
     }
+
+    @Test
+    void a_second_family_is_answered_with_what_is_missing_or_refused() {
+        StunAttribute six = StunAttribute.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY, 2 << 24);
+        assertThat(code(ask(
+                        ANN,
+                        Turn.ALLOCATE,
+                        UDP,
+                        StunAttribute.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY, 1 << 24))))
+                .isEqualTo(400);
+        assertThat(code(ask(
+                        ANN,
+                        Turn.ALLOCATE,
+                        UDP,
+                        six,
+                        StunAttribute.number(StunAttribute.REQUESTED_ADDRESS_FAMILY, 1 << 24))))
+                .isEqualTo(400);
+        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP, six, new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte)
+                        0x80)))))
+                .isEqualTo(400);
+        assertThat(ask(ANN, Turn.ALLOCATE, UDP, six).value(StunAttribute.ADDRESS_ERROR_CODE))
+                .contains(Bytes.fromHex("02000428"));
+    }
+
+    @Test
+    void a_request_may_be_signed_with_sha_256() {
+        StunMessage request = request(
+                Turn.ALLOCATE,
+                UDP,
+                StunAttribute.text(StunAttribute.USERNAME, "ann"),
+                StunAttribute.text(StunAttribute.REALM, "starling"),
+                StunAttribute.text(StunAttribute.NONCE, nonce(ANN)));
+        byte[] answer = give(ANN, StunSeal.SHA256.sign(StunCodec.encode(request), KEY))
+                .getFirst()
+                .data();
+        assertThat(StunCodec.decode(answer).type()).isEqualTo(StunMessage.Type.SUCCESS);
+    }
+
+    @Test
+    void an_indication_that_is_not_understood_in_full_is_not_carried() {
+        ask(ANN, Turn.ALLOCATE, UDP);
+        ask(ANN, Turn.CREATE_PERMISSION, peer(PEER));
+        for (int more : List.of(StunAttribute.SOFTWARE, 0x7777)) {
+            List<StunAttribute> all =
+                    List.of(peer(PEER), StunAttribute.text(StunAttribute.DATA, "hi"), StunAttribute.text(more, "x"));
+            byte[] send = StunCodec.encode(new StunMessage(
+                    StunMessage.Type.INDICATION, Turn.SEND, request(Turn.SEND).transaction(), all));
+            assertThat(give(ANN, send)).hasSize(more == StunAttribute.SOFTWARE ? 1 : 0);
+        }
+    }
+
+    @Test
+    void an_address_whose_socket_fails_is_lent_no_longer() {
+        ask(ANN, Turn.ALLOCATE, UDP);
+        server.handle(new DatagramInput.SocketFailed<>(RelaySockets.FIRST, "gone"), bench);
+        assertThat(code(ask(ANN, Turn.CREATE_PERMISSION, peer(PEER)))).isEqualTo(437);
+        assertThat(server.counters()).containsEntry("turn.allocations", 0L);
+    }
 }

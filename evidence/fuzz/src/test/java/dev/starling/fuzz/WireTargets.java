@@ -42,7 +42,9 @@ final class WireTargets {
             new FuzzTarget("kademlia-message", WireTargets::kademliaMessage),
             new FuzzTarget("ipns-record", WireTargets::ipnsRecord),
             new FuzzTarget("stun-message", WireTargets::stunMessage),
-            new FuzzTarget("stun-check", StunScript::run));
+            new FuzzTarget("stun-check", StunScript::run),
+            new FuzzTarget("turn-server", TurnServerScript::run),
+            new FuzzTarget("turn-client", TurnClientScript::run));
 
     private WireTargets() {}
 
