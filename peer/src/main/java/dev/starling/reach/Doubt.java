@@ -98,9 +98,13 @@ final class Doubt {
         return connection.remote();
     }
 
+    boolean isSilent() {
+        return silent;
+    }
+
     void begin() {
         askedNs = home.nowNs();
-        next.at(askedNs + connection.traffic().patienceNs());
+        again();
         connection.loop().execute(() -> {
             signs = connection.traffic().signs();
             // From when it is really said: this loop may be late, too.
@@ -110,6 +114,13 @@ final class Doubt {
             home.execute(() -> proofNs = provenNs);
             ask(connection, new Question(Word.THERE, this::answered, this::end));
         });
+    }
+
+    /** There is a further reason: how long to wait is looked at anew. */
+    void again() {
+        if (!silent && !over) {
+            next.at(askedNs + connection.traffic().patienceNs(ways.answers.usualNs(home.nowNs())));
+        }
     }
 
     private static void ask(HostConnection on, Question question) {
@@ -147,6 +158,7 @@ final class Doubt {
 
     private void answered() {
         connection.traffic().answeredAfter(home.nowNs() - askedNs);
+        ways.answers.took(home.nowNs() - askedNs, home.nowNs());
         end();
     }
 
@@ -197,7 +209,7 @@ final class Doubt {
     private void search() {
         List<Multiaddr> to = ways.waysTo(connection);
         // Whoever is not to be found comes himself.
-        if (to.isEmpty() || !ways.beginsSearch(remote())) {
+        if (to.isEmpty() || !ways.beginsSearch(connection)) {
             return;
         }
         host.connectDirectly(

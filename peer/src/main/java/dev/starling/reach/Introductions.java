@@ -1,6 +1,7 @@
 package dev.starling.reach;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.path.PathTalk;
 import dev.starling.peer.PeerException;
@@ -23,10 +24,15 @@ final class Introductions implements HostProtocol {
     /** Whoever is called knows nothing of the other side but the relay's word: a few datagrams open the router. */
     private static final long OPENS_NS = 300_000_000L;
 
-    /** And so late the caller may still come. */
-    private static final long COMES_NS = 2_000_000_000L;
+    /**
+     * So late the caller may still come. A SYN is kept up for as long, by both: a Linux router remembers the sequence number of one that was given up, and drops
+     * what a listening socket answers in its place.
+     */
+    private static final long COMES_NS = 2_900_000_000L;
 
-    private static final int OPENS_MAX = 16;
+    private static final int OPENS_MAX = 64;
+    /** Within {@link #OPENS_NS}: those who come directly would push those out of the handshakes who have no way but the relay. */
+    private static final int AT_ONCE_MAX = 14;
     /** In round trips to the relay: the dial takes as many as there are to the other side, which is no farther away than by the relay. */
     private static final int ROUND_TRIPS = 4;
 
@@ -35,6 +41,7 @@ final class Introductions implements HostProtocol {
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
     private int opens;
+    private int young;
 
     Introductions(Paths paths) {
         this.paths = paths;
@@ -53,8 +60,9 @@ final class Introductions implements HostProtocol {
         }
         long askedNs = relay.loop().nowNs();
         Question.ask(relay, Optional.of(wanted), testimony -> {
-            Duration within = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + MARGIN_NS);
             List<Multiaddr> to = HolePuncher.worthDialing(testimony.ways(), relay);
+            long marginNs = to.stream().anyMatch(Introductions::isTcp) ? COMES_NS : MARGIN_NS;
+            Duration within = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + marginNs);
             if (!to.isEmpty()) {
                 present.home().execute(() -> dial(present, wanted, to, within));
             }
@@ -94,20 +102,26 @@ final class Introductions implements HostProtocol {
     }
 
     private void open(ProtocolHost present, PeerId caller, List<Multiaddr> from) {
-        if (opens >= OPENS_MAX || LostWays.isDirect(present, caller)) {
+        if (opens >= OPENS_MAX || young >= AT_ONCE_MAX || LostWays.isDirect(present, caller)) {
             return;
         }
         opens++;
         paths.expects(caller);
-        List<Dialing> dials = from.stream()
-                .map(address -> present.meet(address, (code, reason) -> {}))
-                .toList();
         LinkLoop home = present.home();
-        home.timer(() -> paths.meetsNot(caller)).at(home.nowNs() + COMES_NS);
+        young++;
+        home.timer(() -> young--).at(home.nowNs() + OPENS_NS);
+        for (Multiaddr address : from) {
+            Dialing dial = present.meet(address, (code, reason) -> {});
+            home.timer(dial::cancel).at(home.nowNs() + (isTcp(address) ? COMES_NS : OPENS_NS));
+        }
         home.timer(() -> {
                     opens--;
-                    dials.forEach(Dialing::cancel);
+                    paths.meetsNot(caller);
                 })
-                .at(home.nowNs() + OPENS_NS);
+                .at(home.nowNs() + COMES_NS);
+    }
+
+    private static boolean isTcp(Multiaddr address) {
+        return address.has(MultiaddrProtocol.TCP);
     }
 }

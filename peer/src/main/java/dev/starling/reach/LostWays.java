@@ -16,6 +16,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.relay.RelayCodec;
+import dev.starling.tables.TokenBucket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,8 +44,14 @@ final class LostWays implements HostProtocol {
     /** With one peer: many more, and the swarm would give up those in use. */
     private static final int CONNECTIONS_MAX = 4;
 
+    private static final int SEARCHES_AT_ONCE = 4;
+    private static final long SEARCH_EVERY_NS = 5_000_000_000L;
+    private static final long MOVED_NS = 10_000_000_000L;
+    private static final long ROUNDS_APART_NS = 5_000_000_000L;
     /** Enough for a loop to look at its sockets between two tasks. */
     static final long ROUND_NS = 5_000_000L;
+
+    final Answers answers = new Answers();
 
     private volatile @Nullable ProtocolHost host;
     /** By the connection's number. Each ends with the question that it has asked, at the latest with the connection. */
@@ -55,6 +62,12 @@ final class LostWays implements HostProtocol {
     private @Nullable List<LocalNetwork> networks;
 
     private final Map<PeerId, Integer> searches = new HashMap<>();
+    /** Many that fall silent while our own way stands are busy, and further connections would make them busier. */
+    private final TokenBucket budget = new TokenBucket(1, SEARCH_EVERY_NS, SEARCHES_AT_ONCE);
+    /** Until then our own way counts as changed, and searches are not counted. */
+    private long movedUntilNs = Long.MIN_VALUE;
+    /** From when on all connections may be asked again. */
+    private long nextRoundNs = Long.MIN_VALUE;
 
     /** Whether there is a connection with a peer that goes over no relay, and whose way is not in doubt. From any thread. */
     static boolean isDirect(ProtocolHost host, PeerId peer) {
@@ -85,6 +98,7 @@ final class LostWays implements HostProtocol {
     void moved() {
         ProtocolHost present = host;
         if (present != null) {
+            movedUntilNs = present.home().nowNs() + MOVED_NS;
             present.connections().forEach(this::doubt);
         }
     }
@@ -109,9 +123,20 @@ final class LostWays implements HostProtocol {
             return;
         }
         if (isThroughRouter(connection)) {
-            connection.traffic().watch(() -> present.home().execute(() -> doubt(connection)));
+            connection.traffic().watch(() -> present.home().execute(() -> quiet(present, connection)));
         }
         present.home().execute(() -> cameAgain(present, connection));
+    }
+
+    /** Who has not said yet what it speaks cannot be asked; whether it is our own way that has gone, the relays tell. */
+    private void quiet(ProtocolHost present, HostConnection connection) {
+        if (connection.identified().isDone()) {
+            doubt(connection);
+        } else {
+            present.connections().stream()
+                    .filter(one -> relays(one) && isThroughRouter(one))
+                    .forEach(this::doubt);
+        }
     }
 
     /** How long an answer takes is better known before one is missed. */
@@ -160,11 +185,13 @@ final class LostWays implements HostProtocol {
     /** Asks whether a connection still leads anywhere. */
     private void doubt(HostConnection connection) {
         ProtocolHost present = host;
-        if (present != null
+        Doubt before = doubts.get(connection.number());
+        if (before != null) {
+            before.again();
+        } else if (present != null
                 && connection.isOpen()
                 && connection.speaks(PROTOCOL)
-                && doubts.size() < DOUBTS_MAX
-                && !doubts.containsKey(connection.number())) {
+                && doubts.size() < DOUBTS_MAX) {
             Doubt doubt = new Doubt(this, present, connection);
             doubts.put(connection.number(), doubt);
             doubt.begin();
@@ -179,10 +206,18 @@ final class LostWays implements HostProtocol {
                     .filter(one -> one.remote().equals(doubt.remote()) && one.isOpen())
                     .filter(one -> one.number() != doubt.number())
                     .forEach(doubt::beside);
-            present.connections().stream()
+            List<HostConnection> all = present.connections().stream()
                     .filter(LostWays::isThroughRouter)
-                    .sorted((one, other) -> Boolean.compare(relays(other), relays(one)))
-                    .forEach(this::doubt);
+                    .toList();
+            List<HostConnection> relays = all.stream().filter(LostWays::relays).toList();
+            relays.forEach(this::doubt);
+            // While a relay answers it is not our own way that has gone.
+            boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == doubt.number());
+            long nowNs = present.home().nowNs();
+            if (own && nowNs >= nextRoundNs) {
+                nextRoundNs = nowNs + ROUNDS_APART_NS;
+                all.forEach(this::doubt);
+            }
         }
     }
 
@@ -192,7 +227,12 @@ final class LostWays implements HostProtocol {
 
     /** Here a peer answers; if it relays, it may lead to others. */
     void found(HostConnection connection) {
-        if (relays(connection)) {
+        ProtocolHost present = host;
+        if (present != null && relays(connection)) {
+            if (doubts.values().stream()
+                    .anyMatch(doubt -> doubt.isSilent() && doubt.remote().equals(connection.remote()))) {
+                movedUntilNs = present.home().nowNs() + MOVED_NS;
+            }
             List.copyOf(doubts.values()).forEach(Doubt::lookSoon);
         }
     }
@@ -228,7 +268,8 @@ final class LostWays implements HostProtocol {
     }
 
     /** Whether one more connection with a peer may be looked for. */
-    boolean beginsSearch(PeerId peer) {
+    boolean beginsSearch(HostConnection silent) {
+        PeerId peer = silent.remote();
         ProtocolHost present = host;
         int under = searches.getOrDefault(peer, 0);
         if (present == null
@@ -238,6 +279,13 @@ final class LostWays implements HostProtocol {
                                         .filter(one -> one.remote().equals(peer))
                                         .count()
                         >= CONNECTIONS_MAX) {
+            return false;
+        }
+        long nowNs = present.home().nowNs();
+        boolean counted = nowNs >= movedUntilNs
+                && !relays(silent)
+                && present.connections().stream().anyMatch(LostWays::relays);
+        if (counted && !budget.take(1, nowNs)) {
             return false;
         }
         searches.put(peer, under + 1);

@@ -30,6 +30,7 @@ public final class Reach {
             mapped.without(open::isShut);
             List<HostProtocol> all = new ArrayList<>(List.of(
                     seen,
+                    new SecondSight(seen),
                     open,
                     new Strangers(seen, open),
                     sides,

@@ -36,6 +36,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     private final Ways ways;
     private final HostConnection connection;
     private final boolean chooses;
+    private final boolean eager;
     private final AtomicBoolean over = new AtomicBoolean();
     /** Guarded by this, as are the commands that wait for it. */
     private @Nullable DatagramRun<PathCommand> run;
@@ -47,7 +48,9 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     /** Until there is a stream. On the connection's loop. */
     private final List<Bytes> unsaid = new ArrayList<>();
 
-    WaySearch(Ways ways, HostConnection connection, boolean chooses) {
+    /** @param eager whether it begins with its stream; otherwise who chooses begins at the other side's first word, and the other when told to */
+    WaySearch(Ways ways, HostConnection connection, boolean chooses, boolean eager) {
+        this.eager = eager;
         this.ways = ways;
         this.connection = connection;
         this.chooses = chooses;
@@ -86,7 +89,9 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         stream = open;
         unsaid.forEach(message -> open.write(PathTalk.framed(message)));
         unsaid.clear();
-        begin();
+        if (eager) {
+            begin();
+        }
     }
 
     private void vouched(IpAddress address) {
@@ -99,6 +104,9 @@ final class WaySearch implements StreamUse.Result<Boolean> {
 
     @Override
     public void received(ByteBuffer data) {
+        if (chooses) {
+            begin();
+        }
         byte[] message = new byte[data.remaining()];
         data.get(message);
         command(new PathCommand.Heard(Bytes.wrap(message)));

@@ -205,7 +205,9 @@ final class Ways implements HostProtocol {
 
     /** Whoever was called chooses. */
     private WaySearch search(HostConnection connection) {
-        WaySearch search = new WaySearch(this, connection, /* chooses= */ !connection.outbound());
+        // Where many call, the other side often has no room either: sockets and a thread would be for nothing.
+        WaySearch search =
+                new WaySearch(this, connection, /* chooses= */ !connection.outbound(), /* eager= */ searches.isEmpty());
         searches.put(connection.remote(), search);
         return search;
     }
@@ -282,10 +284,11 @@ final class Ways implements HostProtocol {
         if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {
             return new StreamUse<>(new PathTalk(), prepared);
         }
-        WaySearch search = new WaySearch(this, connection, /* chooses= */ false);
+        WaySearch search = new WaySearch(this, connection, /* chooses= */ false, /* eager= */ false);
         host().home().execute(() -> {
             if (connection.relayed() && connection.outbound() && isWorthIt(connection)) {
                 searches.put(connection.remote(), search);
+                search.begin();
             } else {
                 search.refuse();
                 if (connection.relayed() && connection.isOpen()) {

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -12,6 +13,7 @@ import dev.starling.relay.RelayLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,6 +88,27 @@ class LostWaysTest {
         }
         if (lagMs >= 1000) {
             assertThat(doubts).isPositive();
+        }
+    }
+
+    @Test
+    void many_peers_that_fall_silent_while_the_relay_answers_are_not_all_called_again_at_once() {
+        try (Homes homes = new Homes(1, Duration.ZERO, 0)) {
+            List<Peer> others =
+                    IntStream.range(0, 10).mapToObj(i -> homes.home()).toList();
+            homes.world.run(Duration.ofSeconds(2));
+            List<Stream> streams = new ArrayList<>();
+            for (Peer other : others) {
+                other.handle(ECHO, stream -> stream.readAll(100));
+                homes.one.connect(List.of(Multiaddr.parse("/p2p/" + other.peerId())), Duration.ofSeconds(5));
+                homes.world.run(Duration.ofSeconds(1));
+                streams.add(homes.one.open(other.peerId(), ECHO));
+            }
+            others.forEach(homes.world::crash);
+            streams.forEach(stream -> stream.write(new byte[1]));
+            homes.world.run(Duration.ofSeconds(8));
+            assertThat(homes.counted("way-silent")).isGreaterThanOrEqualTo(10);
+            assertThat(homes.counted("way-not-found-again")).isBetween(1L, 5L);
         }
     }
 

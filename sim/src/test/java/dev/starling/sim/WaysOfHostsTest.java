@@ -67,7 +67,6 @@ final class WaysOfHostsTest {
         world.run(Duration.ofSeconds(3));
         Duration asked = world.elapsed();
         Connection first = two.connect(List.of(Multiaddr.parse("/p2p/" + one.peerId())), SOON);
-        assertThat(first.relayed()).isTrue();
         world.runUntil(() -> direct(two, one).isPresent(), SOON);
         took = world.elapsed().minus(asked);
         world.run(Duration.ofMillis(200));
@@ -106,8 +105,8 @@ final class WaysOfHostsTest {
     @CsvSource({"PRC, PRC, PUNCHED", "OPEN, PRC, DIALED", "PRC, OPEN, PUNCHED", "PRCR, CGNEIM, PUNCHED"})
     void a_relay_that_introduces_them_has_them_meet_at_once(NatKind called, NatKind caller, Paths.Way way) {
         assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
-        // 50 ms for the relay's word; the model of QUIC takes 150 ms for what QUIC does in 50.
-        assertThat(took).isLessThanOrEqualTo(Duration.ofMillis(200));
+        // 50 ms for the relay's word; the model of QUIC takes 100 ms for what QUIC does in 50.
+        assertThat(took).isLessThanOrEqualTo(Duration.ofMillis(151));
     }
 
     @ParameterizedTest

@@ -23,6 +23,10 @@ final class KernelDrops {
 
     /** Drops of all these sockets since they were opened; empty where the system does not say. */
     static OptionalLong of(Collection<Endpoint> sockets) {
+        if (sockets.isEmpty()) {
+            // The kernel walks the sockets of all processes for each reading.
+            return Files.exists(V4) ? OptionalLong.of(0) : OptionalLong.empty();
+        }
         Set<String> wanted = new HashSet<>();
         boolean v6 = false;
         for (Endpoint socket : sockets) {

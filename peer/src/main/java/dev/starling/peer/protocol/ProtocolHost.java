@@ -120,6 +120,9 @@ public interface ProtocolHost {
      */
     void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer);
 
+    /** A further connection with whoever answers at just this address, which names no peer. */
+    void connectAt(Multiaddr to, Duration timeout, Answer answer);
+
     /**
      * As {@link #connectDirectly}, from a port that is free now and has been used to talk to this address: what is between lets answers
      * in there.

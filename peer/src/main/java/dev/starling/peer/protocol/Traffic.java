@@ -10,6 +10,9 @@ public final class Traffic {
     private static final long PAUSE_NS = 1_000_000_000L;
 
     private static final long PATIENCE_MIN_NS = 250_000_000L;
+    /** A connection that has just been made is alive: while no application waits on it, the first question only measures. */
+    private static final long PATIENCE_FIRST_NS = 10_000_000_000L;
+
     private static final int PATIENCE_FACTOR = 3;
 
     private final LinkLoop loop;
@@ -19,6 +22,7 @@ public final class Traffic {
     private long signs;
     private long unansweredBytes;
     private volatile boolean silent;
+    private volatile boolean used;
     private volatile long answerNs;
 
     /** Nobody minds yet. */
@@ -93,9 +97,21 @@ public final class Traffic {
         return answerNs > 0;
     }
 
-    /** How long an answer may take before it is missed. From any thread. */
-    public long patienceNs() {
-        return isMeasured() ? Math.max(PATIENCE_MIN_NS, PATIENCE_FACTOR * answerNs) : PAUSE_NS;
+    /**
+     * How long an answer may take before it is missed. From any thread.
+     *
+     * @param usualNs how long answers take on other connections at present
+     */
+    public long patienceNs(long usualNs) {
+        long leastNs = isMeasured() ? PATIENCE_MIN_NS : used ? PAUSE_NS : PATIENCE_FIRST_NS;
+        return Math.max(leastNs, PATIENCE_FACTOR * Math.max(answerNs, usualNs));
+    }
+
+    /** An application has written to it. From any thread. */
+    public void used() {
+        if (!used) {
+            used = true;
+        }
     }
 
     /** How often something has come. */

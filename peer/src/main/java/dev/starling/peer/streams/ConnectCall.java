@@ -16,8 +16,17 @@ import java.util.Set;
 
 /** An application's call for a connection: it waits, and where nobody answers it learns what may be in the way. */
 final class ConnectCall implements Connecting.Asker {
-    private static final Set<String> UNANSWERED =
-            Set.of("unfinished", "timeout", "unreachable", "refused", "backing-off", "untried");
+    private static final Set<String> UNANSWERED = Set.of(
+            "unfinished",
+            "timeout",
+            "unreachable",
+            "refused",
+            "backing-off",
+            "untried",
+            "relay-unreachable",
+            "relay-no-reservation",
+            "relay-connection-failed",
+            "relay-timeout");
 
     private final StreamHost host;
     private final PeerBook book;
@@ -70,8 +79,7 @@ final class ConnectCall implements Connecting.Asker {
 
     /** Who has taken the connection, and then not made it secure, has no router in the way. */
     private static boolean isUnanswered(Attempt attempt) {
-        return attempt.code().startsWith("relay-")
-                || (UNANSWERED.contains(attempt.code()) && !attempt.reason().contains("secure"));
+        return UNANSWERED.contains(attempt.code()) && !attempt.reason().contains("secure");
     }
 
     /**

@@ -259,6 +259,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
      * @throws PeerException where a relay would not carry it
      */
     void writes(int bytes) {
+        traffic().used();
         if (ration != null) {
             ration.take(bytes);
         }

@@ -111,7 +111,12 @@ record ProtocolDoor(
 
     @Override
     public void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer) {
-        ask(peer, known, false, timeout, answer);
+        ask(Optional.of(peer), known, false, timeout, answer);
+    }
+
+    @Override
+    public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
+        ask(Optional.empty(), List.of(to), true, timeout, answer);
     }
 
     @Override
@@ -126,7 +131,7 @@ record ProtocolDoor(
 
     private void connectFrom(Transports.From from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
         links.dialFrom(from, to);
-        ask(peer, to, true, timeout, new Answer() {
+        ask(Optional.of(peer), to, true, timeout, new Answer() {
             @Override
             public void connected(HostConnection connection) {
                 links.forgetPorts(to);
@@ -141,9 +146,9 @@ record ProtocolDoor(
         });
     }
 
-    private void ask(PeerId peer, List<Multiaddr> known, boolean anew, Duration timeout, Answer answer) {
-        home.execute(() -> swarm.ask(new Connecting.Question(
-                Optional.of(peer), known, anew, timeout.toNanos(), new Connecting.Asker() {
+    private void ask(Optional<PeerId> peer, List<Multiaddr> known, boolean anew, Duration timeout, Answer answer) {
+        home.execute(() ->
+                swarm.ask(new Connecting.Question(peer, known, anew, timeout.toNanos(), new Connecting.Asker() {
                     @Override
                     public void reached(HostedConnection connection) {
                         guarded(() -> answer.connected(connection));

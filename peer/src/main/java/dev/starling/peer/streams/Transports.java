@@ -140,7 +140,10 @@ final class Transports implements LinkDriver {
     }
 
     private void approach(Multiaddr place) {
-        place.endpoint().ifPresent(at -> approached.put(at.ip(), true));
+        place.endpoint()
+                .map(Endpoint::ip)
+                .filter(ip -> !ip.isLoopback() && !ip.isPrivate())
+                .ifPresent(ip -> approached.put(ip, true));
     }
 
     /** Whether a router that lets in only those who were sent to may let this address in. */

@@ -1,0 +1,90 @@
+package dev.starling.reach;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who has its relay by QUIC is seen at no port of TCP, and behind a router that changes ports cannot guess it: peers without UDP would never
+ * meet it. So it connects with the relay by TCP as well. On the home loop.
+ */
+final class SecondSight implements HostProtocol {
+    private static final Duration WITHIN = Duration.ofSeconds(10);
+    private static final int RELAYS_MAX = 2;
+
+    private final SeenAddresses seen;
+    /** Each once for as long as it is connected. */
+    private final Set<PeerId> dialed = new HashSet<>();
+
+    private @Nullable ProtocolHost host;
+
+    SecondSight(SeenAddresses seen) {
+        this.seen = seen;
+    }
+
+    @Override
+    public void begin(ProtocolHost given) {
+        host = given;
+    }
+
+    private static boolean isTcp(Multiaddr address) {
+        return address.components().size() == 2 && address.has(MultiaddrProtocol.TCP);
+    }
+
+    private static Optional<Integer> port(Multiaddr address) {
+        return address.endpoint().map(Endpoint::port);
+    }
+
+    @Override
+    public void identified(HostConnection connection, Identified said) {
+        ProtocolHost present = host;
+        if (present == null
+                || !connection.outbound()
+                || !connection.remoteAddress().has(MultiaddrProtocol.UDP)
+                || !LostWays.relays(connection)) {
+            return;
+        }
+        boolean changed = said.message()
+                .observedAddress()
+                .filter(at -> !port(at).equals(port(connection.localAddress())))
+                .isPresent();
+        boolean unseen = present.bound().stream().anyMatch(SecondSight::isTcp)
+                && seen.by(1).stream().noneMatch(SecondSight::isTcp);
+        Multiaddr.Component there = connection.remoteAddress().components().getFirst();
+        List<Multiaddr> to = said.message().listenAddresses().stream()
+                .filter(address ->
+                        isTcp(address) && address.components().getFirst().equals(there))
+                .limit(1)
+                .toList();
+        if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {
+            present.connectAt(to.getFirst(), WITHIN, new ProtocolHost.Answer() {
+                @Override
+                public void connected(HostConnection second) {
+                    present.count("seen-by-tcp-too");
+                }
+
+                @Override
+                public void failed(PeerException why) {
+                    present.count("seen-by-quic-alone");
+                }
+            });
+        }
+    }
+
+    @Override
+    public void disconnected(PeerId peer) {
+        dialed.remove(peer);
+    }
+}
