@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
@@ -8,6 +9,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.nat.Lifetime;
 import dev.starling.nat.NatReport;
 import dev.starling.stun.LifetimeMachine;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** {@code starling netcheck}. */
@@ -31,6 +34,7 @@ import picocli.CommandLine.Option;
                     + "\"allocation\",\"hairpin\",\"addresses\",\"portMapping\",\"asked\",\"answered\"}, with --turn also \"turn\"."
         },
         footer = {
+            "  starling netcheck --bootstrap /ip4/192.0.2.7/tcp/9001",
             "  starling netcheck --reflector 192.0.2.7:3478 --reflector 198.51.100.7:3478 --reflector 203.0.113.7:3478",
             "  starling netcheck --reflector stun.example.org:3478 --lifetime --json"
         })
@@ -39,9 +43,17 @@ public final class NetcheckCommand extends CliCommand {
             names = "--reflector",
             paramLabel = "HOST:PORT",
             order = 10,
-            converter = UdpAddress.Converter.class,
-            description = "A STUN server to ask; may be repeated.")
+            converter = Reflector.class,
+            description = "A STUN server to ask; the port is 3478 unless named; may be repeated.")
     private List<UdpAddress> reflectors = new ArrayList<>();
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            order = 10,
+            converter = StreamAddress.class,
+            description = "A 'starling seed --all' to ask, by the address that hosts begin with; may be repeated.")
+    private List<Multiaddr> seeds = new ArrayList<>();
 
     @Option(
             names = "--lifetime",
@@ -63,12 +75,23 @@ public final class NetcheckCommand extends CliCommand {
             description = "Also try whether this TURN server lends an address and carries datagrams.")
     private @Nullable TurnServerAddress turn;
 
+    /** For picocli. */
+    static final class Reflector implements ITypeConverter<UdpAddress> {
+        @Override
+        public UdpAddress convert(String text) {
+            String whole = text.strip() + ":" + StunOptions.PORT;
+            return new UdpAddress.Converter()
+                    .convert(!UdpAddress.isAddress(text) && UdpAddress.isAddress(whole) ? whole : text);
+        }
+    }
+
     public NetcheckCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     public int run(Console console) {
+        seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
         if (reflectors.isEmpty() && turn != null) {
             // It tells where datagrams come from, too.
             reflectors.add(turn.at());
@@ -76,7 +99,7 @@ public final class NetcheckCommand extends CliCommand {
         if (reflectors.isEmpty()) {
             throw usage(
                     "whom to ask? Starling runs no public reflectors. Say --reflector HOST:PORT, best three times or"
-                            + " more: seeds that run with --stun, or other STUN servers that you may use");
+                            + " more: seeds that run with --stun, or other STUN servers that you may use; or --bootstrap, as to a host");
         }
         List<Endpoint> endpoints = endpoints(console);
         if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
@@ -88,15 +111,19 @@ public final class NetcheckCommand extends CliCommand {
         try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
             NatReport report =
                     session.ask(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
-            if (!report.udp() && !session.reachesByTcp()) {
-                throw new CommandFailed(
-                        "no answer from "
-                                + String.join(
-                                        ", ",
-                                        endpoints.stream()
-                                                .map(Endpoint::toString)
-                                                .toList())
-                                + ", neither over UDP nor over TCP. Do STUN servers run there, and does the network let UDP out?");
+            if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
+                console.note("the seed answers over TCP only; if it runs without --stun, UDP may work all the same");
+            } else if (!report.udp()
+                    && !session.reachesByTcp(
+                            endpoints.stream()
+                                    .map(at -> Multiaddr.of(at, "tcp"))
+                                    .toList(),
+                            /* stun= */ true)) {
+                throw new CommandFailed("no answer from "
+                        + String.join(
+                                ", ", endpoints.stream().map(Endpoint::toString).toList())
+                        + ", neither over UDP nor over TCP. Do STUN servers run there, and does the network let UDP out?"
+                        + " A seed answers at port 3478, and --bootstrap with its address tells the two apart");
             }
             Optional<Lifetime> lives = Optional.empty();
             if (lifetime && report.udp()) {
@@ -118,6 +145,16 @@ public final class NetcheckCommand extends CliCommand {
                     });
             return ExitCode.DONE;
         }
+    }
+
+    private UdpAddress reflectorOf(Multiaddr seed) {
+        String place = Multiaddr.of(seed.components().subList(0, 1)) + "/udp/" + StunOptions.PORT;
+        if (!UdpAddress.isAddress(place)) {
+            throw usage(
+                    "--bootstrap begins with the IP address or the name of one seed, as /ip4/192.0.2.7/tcp/9001, not "
+                            + seed);
+        }
+        return UdpAddress.parse(place);
     }
 
     /** One whose name is not known does not keep the others from being asked. */

@@ -146,13 +146,16 @@ record NetcheckLines(
         return switch (kind) {
             case OPEN -> "Everybody can connect to this machine.";
             case FULL -> "Others connect to this machine directly, once they know its outer endpoint.";
-            case ARC, PRC, PRCH, PRCR, CGNEIM, FW6 ->
+            case ARC ->
+                "Strangers do not get in, but direct connections work with everybody when both sides begin at the same moment.";
+            case PRC, PRCH, PRCR, CGNEIM, FW6 ->
                 "Direct connections work when both sides begin at the same moment; with peers behind symmetric NATs they may"
                         + " take\nhundreds of datagrams, or a relay.";
             case SYM, SYMBLK, SYMSEQ, ADM ->
                 "Direct connections work with public peers and behind lenient NATs; others take hundreds of datagrams, or a"
                         + " relay.";
-            case TCPONLY -> "Connections over TCP to public peers work; everybody else is reached through a relay.";
+            case TCPONLY ->
+                "Connections over TCP work with public peers, and with most at home when both sides begin at the same moment;\nthose behind symmetric NATs are reached through a relay.";
         };
     }
 

@@ -19,11 +19,15 @@ import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.stun.StunCodec;
+import dev.starling.stun.StunMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** One check's sockets, and waiting that Ctrl-C ends. */
 final class NetcheckSession implements AutoCloseable {
@@ -77,31 +81,28 @@ final class NetcheckSession implements AutoCloseable {
         }
     }
 
-    /** Whether a reflector takes a connection: then it runs, and only UDP is held up. One that refuses it may not run at all. */
-    boolean reachesByTcp() {
-        Pending<Boolean> reached = world.pending();
-        AtomicInteger failed = new AtomicInteger();
+    /**
+     * Whether one of these takes a connection: then it runs, and only UDP is held up. One that refuses it may not run at all.
+     *
+     * @param stun whether it has to be a STUN server: who says something else when it is asked does not count
+     */
+    boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
+        List<Knock> knocks = new ArrayList<>();
         try (LinkDriver links = world.links()) {
-            for (Endpoint reflector : reflectors) {
+            for (Multiaddr server : servers) {
+                Knock knock = new Knock(stun);
+                knocks.add(knock);
                 links.dial(
-                        Multiaddr.of(reflector, "tcp"),
-                        link -> {
-                            reached.complete(true);
-                            return new Nothing(link);
-                        },
-                        (code, reason) -> {
-                            if (failed.incrementAndGet() == reflectors.size()) {
-                                reached.complete(false);
-                            }
-                        });
+                        server.withoutPeerId().orElse(server), knock::opened, (code, reason) -> knock.verdict = false);
             }
             Duration until = world.elapsed().plus(TCP_MOST);
-            Optional<Boolean> answer = Optional.empty();
-            while (answer.isEmpty() && world.elapsed().compareTo(until) < 0) {
+            while (knocks.stream().noneMatch(Knock::isRight)
+                    && knocks.stream().anyMatch(knock -> knock.verdict == null)
+                    && world.elapsed().compareTo(until) < 0) {
                 stop.check();
-                answer = reached.await(SLICE);
+                world.sleep(SLICE);
             }
-            return answer.orElse(false);
+            return knocks.stream().anyMatch(Knock::isRight);
         }
     }
 
@@ -128,11 +129,47 @@ final class NetcheckSession implements AutoCloseable {
         return TurnTrial.of(world, server.at().endpoint(worlds), server.user(), server.password(), stop::check);
     }
 
-    /** Ends a connection that has served by being there. */
-    private record Nothing(Link link) implements LinkHandler {
+    /** A connection that serves by being there, and by what is said first on it. */
+    private static final class Knock implements LinkHandler {
+        /** Not every STUN server answers over TCP. */
+        private static final long SILENCE_NS = 2_000_000_000L;
+
+        private final boolean stun;
+        private volatile @Nullable Boolean verdict;
+
+        Knock(boolean stun) {
+            this.stun = stun;
+        }
+
+        LinkHandler opened(Link link) {
+            LinkLoop loop = link.loop();
+            if (stun) {
+                loop.execute(() -> {
+                    link.write(ByteBuffer.wrap(StunCodec.encode(StunMessage.binding(loop.random()))));
+                    link.flush();
+                });
+            }
+            loop.timer(() -> decide(true)).at(loop.nowNs() + (stun ? SILENCE_NS : 0));
+            return this;
+        }
+
+        boolean isRight() {
+            return Boolean.TRUE.equals(verdict);
+        }
+
+        private void decide(boolean right) {
+            if (verdict == null) {
+                verdict = right;
+            }
+        }
+
+        /** Answers of STUN begin with a 1. */
         @Override
         public void received(ByteBuffer data) {
-            link.abort();
+            if (data.hasRemaining()) {
+                decide(!stun || data.get() == 1);
+            }
+            data.position(data.limit());
         }
 
         @Override
@@ -143,11 +180,13 @@ final class NetcheckSession implements AutoCloseable {
 
         @Override
         public void ended() {
-            link.abort();
+            decide(!stun);
         }
 
         @Override
-        public void closed(String code, String reason) {}
+        public void closed(String code, String reason) {
+            decide(!stun);
+        }
     }
 
     @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** Whether and where a seed answers STUN: at one address or two, at a port and the next one. */
 final class StunOptions {
-    private static final int PORT = 3478;
+    static final int PORT = 3478;
     private static final int PORT_MAX = 65_535;
     private static final int DATAGRAM_BYTES_MAX = 2048;
 

@@ -126,4 +126,21 @@ class NetcheckCommandTest {
         assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(result.err()).contains("two addresses", "the same port");
     }
+
+    @Test
+    void a_seeds_port_for_hosts_is_not_taken_for_a_stun_server_whose_udp_is_blocked() throws Exception {
+        Running host = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+        String address = (String) ((List<?>) Json.object(host.firstLine()).get("addrs")).getFirst();
+        Result result = Cli.run("netcheck", "--reflector", "127.0.0.1:" + address.split("/", -1)[4]);
+        assertThat(host.stop().exitCode()).isEqualTo(130);
+        assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(result.err()).contains("A seed answers at port 3478");
+    }
+
+    @Test
+    void a_reflector_without_a_port_is_at_that_of_stun() {
+        assertThat(new NetcheckCommand.Reflector().convert("192.0.2.7").text()).isEqualTo("192.0.2.7:3478");
+        assertThat(new NetcheckCommand.Reflector().convert("192.0.2.7:9").text())
+                .isEqualTo("192.0.2.7:9");
+    }
 }
