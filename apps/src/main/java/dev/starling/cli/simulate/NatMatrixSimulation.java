@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.nat.NatMatrix;
+import dev.starling.testbed.nat.NatPair;
 import dev.starling.testbed.nat.NatPair.Transport;
 import dev.starling.testbed.nat.NatPicture;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Option;
                     + " relay, or none; with srp since the caller was opened, which finds out first what its NAT does. The exit code is 1 where two could not talk at all.",
             "",
             "With --json each pair is {\"event\":\"pair\",\"transport\",\"caller\",\"called\",\"connected\",\"direct\",\"connectedMs\","
-                    + "\"directMs\",\"directMsP95\",\"method\"}, the last line {\"event\":\"summary\",\"transport\",\"pairs\",\"connected\",\"direct\"}."
+                    + "\"directMs\",\"directMsP95\",\"method\",\"probesMax\"}, the last line {\"event\":\"summary\",\"transport\",\"pairs\",\"connected\",\"direct\"}."
         },
         footer = {
             "  starling simulate nat-matrix",
@@ -131,7 +132,13 @@ final class NatMatrixSimulation extends Simulation {
         time(line, "connectedMs", cell.connectedAfter());
         time(line, "directMs", cell.directAfter());
         time(line, "directMsP95", cell.directMostlyAfter());
-        return line.with("method", cell.way());
+        return line.with("method", cell.way())
+                .with(
+                        "probesMax",
+                        cell.runs().stream()
+                                .mapToInt(NatPair.Outcome::probes)
+                                .max()
+                                .orElse(0));
     }
 
     private static void time(JsonLine line, String name, Optional<Duration> time) {

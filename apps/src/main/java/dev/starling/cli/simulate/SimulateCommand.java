@@ -56,7 +56,8 @@ public final class SimulateCommand extends CliCommand {
             new Commands.Entry("documents", DocumentsSimulation::new),
             new Commands.Entry("nat-matrix", NatMatrixSimulation::new),
             new Commands.Entry("nat-mix", NatMixSimulation::new),
-            new Commands.Entry("nat-changes", NatChangesSimulation::new)));
+            new Commands.Entry("nat-changes", NatChangesSimulation::new),
+            new Commands.Entry("nat-aims", NatAimsSimulation::new)));
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "What to simulate.")
     private String name = "";

@@ -27,8 +27,7 @@ public record NatMix(int pairs, int connected, int direct, Optional<Duration> co
     /** A seed relays 64 connections of one peer. */
     public static final int HOMES_MAX = 64;
 
-    private static final RelayLimits AS_A_SEED =
-            new RelayLimits(3600, 4096, 512, 4096, HOMES_MAX, CircuitLimit.NONE, 1 << 20);
+    static final RelayLimits AS_A_SEED = new RelayLimits(3600, 4096, 512, 4096, HOMES_MAX, CircuitLimit.NONE, 1 << 20);
     private static final Duration LATENCY = Duration.ofMillis(25);
     private static final Duration BEGINNING = Duration.ofSeconds(10);
     private static final int SECONDS = 60;

@@ -12,6 +12,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -27,9 +28,13 @@ public final class NatPair {
     static final List<String> TCP_AND_QUIC = List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/");
 
     private static final Duration STEP = Duration.ofMillis(5);
+    private static final Duration SETTLED = Duration.ofMillis(500);
+    /** See docs/protocol/path.md; nothing else is as short. */
+    private static final int PROBE_BYTES = 22;
+
     private static final Duration BEGINNING = Duration.ofSeconds(60);
     /** Whoever has no direct path by then keeps the relay. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    static final Duration PATIENCE = Duration.ofSeconds(15);
 
     /** By what they talk. */
     public enum Transport {
@@ -53,12 +58,14 @@ public final class NatPair {
      * @param connected until anything could be said; empty where nothing ever could
      * @param direct until there was no third party in between; empty where one stayed
      * @param way how: {@code dialed}, {@code tcp-open}, {@code punched}, {@code sprayed}, {@code relayed}
+     * @param probes datagrams of both sides by which they have looked for a port until then; not counted for packets
      */
-    public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way) {}
+    public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way, int probes) {}
 
     private final SimulatedWorld world;
     private final NatKind caller;
     private final NatKind called;
+    private int probes;
 
     private NatPair(SimulatedWorld world, NatKind caller, NatKind called) {
         this.world = world;
@@ -118,23 +125,32 @@ public final class NatPair {
         Peer one = host(world, called, ways, relay);
         Peer other = host(world, caller, ways, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
+        // A public host has its addresses before it has its place at the relay.
+        world.run(SETTLED);
+        world.simulator().add(this::count);
         Duration asked = world.elapsed();
         Connection first;
         try {
             first = other.connect(List.of(Multiaddr.parse("/p2p/" + one.peerId())), PATIENCE);
         } catch (PeerException e) {
-            return new Outcome(Optional.empty(), Optional.empty(), "none");
+            return new Outcome(Optional.empty(), Optional.empty(), "none", 0);
         }
         Duration connected = world.elapsed().minus(asked);
         Optional<Duration> direct = until(() -> direct(other, first).isPresent(), asked, PATIENCE);
         return new Outcome(
                 Optional.of(connected),
                 direct,
-                Paths.of(other, direct(other, first).orElse(first)).code());
+                Paths.of(other, direct(other, first).orElse(first)).code(),
+                probes);
+    }
+
+    private Rule.Verdict count(Rule.Passing passing) {
+        probes += !passing.stream() && passing.data().length == PROBE_BYTES ? 1 : 0;
+        return Rule.Verdict.PASS;
     }
 
     /** Others can reach it, by themselves or by way of the relay. */
-    private static boolean ready(Peer peer) {
+    static boolean ready(Peer peer) {
         return !peer.connections().isEmpty()
                 && peer.addresses().stream().anyMatch(address -> {
                     boolean relayed = address.has(MultiaddrProtocol.P2P_CIRCUIT);
@@ -174,7 +190,7 @@ public final class NatPair {
         Optional<Duration> direct = until(
                 () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, PATIENCE);
         return new Outcome(
-                connected, direct, direct.isPresent() ? "punched" : connected.isPresent() ? "relayed" : "none");
+                connected, direct, direct.isPresent() ? "punched" : connected.isPresent() ? "relayed" : "none", 0);
     }
 
     private static Optional<PeerStatus.Link> link(Peer from, Peer to) {

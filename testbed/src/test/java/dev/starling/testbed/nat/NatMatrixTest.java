@@ -45,7 +45,7 @@ class NatMatrixTest {
 
     @Test
     void tcp_and_quic_together_reach_nobody_less() {
-        List<NatKind> kinds = List.of(NatKind.PRC, NatKind.BLOCKED);
+        List<NatKind> kinds = List.of(NatKind.PRCR, NatKind.PRC, NatKind.BLOCKED);
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
         assertThat(matrix.direct()).isEqualTo(1);
     }

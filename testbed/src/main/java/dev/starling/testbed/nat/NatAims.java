@@ -1,0 +1,202 @@
+package dev.starling.testbed.nat;
+
+import static dev.starling.sim.NatKind.BLOCKED;
+import static dev.starling.sim.NatKind.PRC;
+import static dev.starling.sim.NatKind.SYM;
+import static dev.starling.sim.NatKind.SYMBLK;
+import static dev.starling.sim.NatKind.SYMSEQ;
+
+import dev.starling.sim.NatKind;
+import dev.starling.testbed.Progress;
+import dev.starling.testbed.nat.NatPair.Outcome;
+import dev.starling.testbed.nat.NatPair.Transport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/** What traversal is meant to reach, each measured beside its aim, with 50 ms to and fro between any two hosts. */
+public final class NatAims {
+    private static final Duration LATENCY = Duration.ofMillis(25);
+    private static final List<NatKind> ALL = List.of(NatKind.values());
+    /** One outer port for all destinations. */
+    private static final List<NatKind> EASY = List.of(
+            NatKind.OPEN,
+            NatKind.FULL,
+            NatKind.ARC,
+            PRC,
+            NatKind.PRCH,
+            NatKind.PRCR,
+            NatKind.CGNEIM,
+            NatKind.FW,
+            NatKind.PRC_PRC);
+
+    private static final int PROBES_MAX = 1100;
+    private static final int GREEDY = 3;
+
+    /**
+     * One figure.
+     *
+     * @param unit {@code %} where more is better, {@code ms} where less is
+     * @param samples runs that it is made of
+     */
+    public record Figure(String name, String what, double value, double aim, String unit, int samples) {
+        public boolean met() {
+            return unit.equals("%") ? value >= aim : value <= aim;
+        }
+    }
+
+    private final long firstSeed;
+    private final int runs;
+    private final Progress progress;
+    private final Consumer<Figure> told;
+
+    private NatAims(long firstSeed, int runs, Progress progress, Consumer<Figure> told) {
+        this.firstSeed = firstSeed;
+        this.runs = runs;
+        this.progress = progress;
+        this.told = told;
+    }
+
+    /**
+     * Tells of each figure as soon as it is known.
+     *
+     * @param runs of each pair in which chance has a part; the others are run once
+     */
+    public static void run(long firstSeed, int runs, Progress progress, Consumer<Figure> told) {
+        NatAims aims = new NatAims(firstSeed, runs, progress, told);
+        aims.everybody();
+        aims.hardNats();
+        aims.withoutUdp();
+        aims.checks();
+        aims.shares();
+    }
+
+    private void everybody() {
+        NatMatrix matrix = NatMatrix.run(Transport.QUIC, ALL, LATENCY, firstSeed, 1, progress);
+        List<Outcome> all =
+                matrix.cells().stream().flatMap(cell -> cell.runs().stream()).toList();
+        share(
+                "connected",
+                "every pair of kinds: connected",
+                all,
+                run -> run.connected().isPresent(),
+                100);
+        time(
+                "connected-time",
+                "  the slowest, in 1.5 round trips by way of the relay",
+                all,
+                Outcome::connected,
+                1,
+                150);
+        List<Outcome> easy = matrix.cells().stream()
+                .filter(cell -> EASY.contains(cell.caller()) && EASY.contains(cell.called()))
+                .flatMap(cell -> cell.runs().stream())
+                .toList();
+        time("easy-time", "easy pairs: median until direct", easy, Outcome::direct, 0.5, 150);
+    }
+
+    private void hardNats() {
+        List<Outcome> random = bothWays(Transport.QUIC, PRC, SYM, runs);
+        share("random", "port-restricted and symmetric: direct", random, NatAims::isDirect, 98);
+        share(
+                "random-probes",
+                "  with at most 1,100 probes",
+                random,
+                run -> isDirect(run) && run.probes() <= PROBES_MAX,
+                98);
+        time("random-time", "  95th percentile until direct", random, Outcome::direct, 0.95, 1200);
+        share(
+                "sequential",
+                "both sequential: direct",
+                pair(Transport.QUIC, SYMSEQ, SYMSEQ, runs),
+                NatAims::isDirect,
+                95);
+        share(
+                "blocks",
+                "both from blocks of 2,048: direct within 3 s",
+                pair(Transport.QUIC, SYMBLK, SYMBLK, runs),
+                run -> run.direct().filter(time -> time.toMillis() <= 3000).isPresent(),
+                85);
+    }
+
+    private void withoutUdp() {
+        for (Transport transport : List.of(Transport.TCP, Transport.QUIC)) {
+            List<Outcome> all = new ArrayList<>();
+            EASY.forEach(kind -> all.addAll(bothWays(transport, BLOCKED, kind, 1)));
+            String what = transport == Transport.TCP
+                    ? "no UDP and an easy NAT: direct by TCP, at a relay on TCP"
+                    : "  at a relay on TCP and QUIC";
+            share("no-udp-" + transport.word(), what, all, NatAims::isDirect, 90);
+        }
+    }
+
+    private void checks() {
+        List<Boolean> all = new ArrayList<>();
+        for (NatKind kind : ALL) {
+            seeds(runs).forEach(seed -> all.add(NatChecks.isRight(kind, 0.02, seed)));
+            progress.at("checks", all.size(), ALL.size() * runs);
+        }
+        share("netcheck", "netcheck names the kind, at 2 % loss", all, right -> right, 98);
+    }
+
+    private void shares() {
+        double alone = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, 0, firstSeed);
+        double beside = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, GREEDY, firstSeed);
+        told.accept(new Figure(
+                "relay-share",
+                "a relay's user keeps of its rate, beside three greedy ones",
+                alone == 0 ? 0 : 100 * beside / alone,
+                90,
+                "%",
+                1));
+    }
+
+    private LongStream seeds(int count) {
+        return LongStream.range(0, count).map(i -> firstSeed + i);
+    }
+
+    private List<Outcome> pair(Transport transport, NatKind caller, NatKind called, int count) {
+        List<Outcome> all = new ArrayList<>();
+        seeds(count).forEach(seed -> {
+            all.add(NatPair.run(transport, caller, called, LATENCY, seed));
+            progress.at(caller.word() + " to " + called.word(), all.size(), count);
+        });
+        return all;
+    }
+
+    private List<Outcome> bothWays(Transport transport, NatKind one, NatKind other, int count) {
+        List<Outcome> all = pair(transport, one, other, count);
+        all.addAll(pair(transport, other, one, count));
+        return all;
+    }
+
+    private static boolean isDirect(Outcome run) {
+        return run.direct().isPresent();
+    }
+
+    private <T> void share(String name, String what, List<T> all, Predicate<T> good, double aim) {
+        told.accept(
+                new Figure(name, what, 100.0 * all.stream().filter(good).count() / all.size(), aim, "%", all.size()));
+    }
+
+    /** A run that never came to it counts as one that took all the time that it had. */
+    private void time(
+            String name,
+            String what,
+            List<Outcome> all,
+            Function<Outcome, Optional<Duration>> of,
+            double share,
+            double aim) {
+        long[] times = all.stream()
+                .mapToLong(run -> of.apply(run).orElse(NatPair.PATIENCE).toMillis())
+                .sorted()
+                .toArray();
+        told.accept(new Figure(
+                name, what, (double) times[(int) Math.ceil(share * times.length) - 1], aim, "ms", times.length));
+    }
+}

@@ -1,0 +1,51 @@
+package dev.starling.testbed.nat;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.nat.Kind;
+import dev.starling.nat.NatReport;
+import dev.starling.sim.LinkModel;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimNode;
+import dev.starling.sim.Simulator;
+import dev.starling.stun.NatCheckMachine;
+import dev.starling.stun.StunServerMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The check of {@code starling netcheck} behind a simulated NAT, with three reflectors of two addresses each. */
+final class NatChecks {
+    private static final Duration LONGEST = Duration.ofSeconds(10);
+
+    private NatChecks() {}
+
+    /** Whether it names the kind. */
+    static boolean isRight(NatKind kind, double loss, long seed) {
+        Simulator simulator = new Simulator(seed, LinkModel.DEFAULT.loss(loss));
+        List<Endpoint> reflectors = List.of(reflector(simulator), reflector(simulator), reflector(simulator));
+        List<NatReport> reports = new ArrayList<>();
+        simulator
+                .add(new NatCheckMachine(reflectors, List.of()), kind, reports::add)
+                .open(0, 0);
+        return simulator.runUntil(() -> !reports.isEmpty(), LONGEST)
+                && isKind(reports.getFirst().kind(), kind);
+    }
+
+    /** Two NATs in a row look like the outer one, which is the harder. */
+    private static boolean isKind(Kind found, NatKind kind) {
+        return kind.word().equals(found.word()) || kind.word().endsWith("+" + found.word());
+    }
+
+    private static Endpoint reflector(Simulator simulator) {
+        SimNode<Void, Void> node =
+                simulator.add(new StunServerMachine(StunServerMachine.Config.DEFAULT), NatKind.OPEN, event -> {});
+        IpAddress second = simulator.secondAddress(node);
+        node.open(0, 3478);
+        node.open(1, 3479);
+        node.open(2, new Endpoint(second, 3478));
+        node.open(3, new Endpoint(second, 3479));
+        return Objects.requireNonNull(node.local(0));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.starling.testbed.nat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.RelayLimits;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What one user of a relay gets through while others send all that they can, each by many streams. Every host has a line of 40 Mbit/s. */
+final class RelayShares {
+    private static final List<String> TCP = List.of("/ip4/0.0.0.0/tcp/");
+    private static final Duration LATENCY = Duration.ofMillis(25);
+    private static final long LINE_BITS = 40_000_000;
+    private static final int QUEUE_BYTES = 256 << 10;
+    private static final int GREEDY_STREAMS = 8;
+    private static final Duration BEGINNING = Duration.ofSeconds(5);
+    private static final Duration MEASURED = Duration.ofSeconds(5);
+    private static final String SINK = "/sink/1.0.0";
+
+    private RelayShares() {}
+
+    /** Bytes a second that arrive of one stream, beside so many greedy users. */
+    static double bytesPerSecond(RelayLimits limits, int greedy, long seed) {
+        try (SimulatedWorld world =
+                SimulatedWorld.seeded(seed).latency(LATENCY, LATENCY).bandwidth(LINE_BITS, QUEUE_BYTES)) {
+            Peer relay = NatPair.relay(world, TCP, new RelayService(limits));
+            for (int i = 0; i < greedy; i++) {
+                send(world, relay, GREEDY_STREAMS);
+            }
+            AtomicLong arrived = send(world, relay, 1);
+            world.run(BEGINNING);
+            long before = arrived.get();
+            world.run(MEASURED);
+            return (arrived.get() - before) / (double) MEASURED.toSeconds();
+        }
+    }
+
+    /** Two more homes that find no direct way, of which one sends without end; what has arrived. */
+    private static AtomicLong send(SimulatedWorld world, Peer relay, int streams) {
+        Peer to = NatPair.host(world, NatKind.SYM, TCP, relay);
+        Peer from = NatPair.host(world, NatKind.SYM, TCP, relay);
+        AtomicLong arrived = new AtomicLong();
+        to.handle(
+                SINK,
+                stream -> untilClosed(() -> {
+                    for (byte[] part = stream.read(); part.length > 0; part = stream.read()) {
+                        arrived.addAndGet(part.length);
+                    }
+                }));
+        world.runUntil(() -> NatPair.ready(to) && NatPair.ready(from), BEGINNING);
+        Connection connection = from.connect(List.of(Multiaddr.parse("/p2p/" + to.peerId())), BEGINNING);
+        byte[] block = new byte[32 << 10];
+        for (int i = 0; i < streams; i++) {
+            Stream stream = connection.open(SINK);
+            world.spawn(
+                    "send",
+                    () -> untilClosed(() -> {
+                        while (true) {
+                            stream.write(block);
+                        }
+                    }));
+        }
+        return arrived;
+    }
+
+    private static void untilClosed(Runnable work) {
+        try {
+            work.run();
+        } catch (PeerException closed) {
+            // What has not arrived is missing in the count.
+        }
+    }
+}
