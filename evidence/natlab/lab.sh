@@ -4,6 +4,7 @@
 #   lab_missing                 prints why there can be no such internet here, or nothing
 #   lab_enter SCRIPT ARGUMENT…  runs the script again inside, and ends with it; goes on where it is inside
 #   lab_internet                the wire between all; addresses are those of LAB_NET
+#   lab_routed                  from now on all send by way of one gateway: the kernel remembers 1,024 neighbours for all namespaces
 #   lab_public NAME IP          a host with a public address
 #   lab_home NAME KIND IP       a host NAME at 10.0.N.2 behind a router r-NAME with this public address
 #   lab_in NAME COMMAND…        runs there
@@ -12,8 +13,9 @@
 
 # Public for every program: the ranges for documentation and benchmarks are private to some, and then never dialed.
 LAB_NET=11.0.0.0/16
-LAB_KINDS='full arc prc prch prcr cgneim sym symblk symseq adm tcponly tcp443'
+LAB_KINDS='open full arc prc prch prcr cgneim sym symblk symseq adm fw6 prc+prc prc+sym tcponly tcp443'
 lab_homes=0
+lab_gateway=
 
 # Why there can be no lab here; nothing where there can.
 lab_missing() {
@@ -69,26 +71,52 @@ lab_internet() {
   lab_bridge inet br0
 }
 
+lab_routed() {
+  lab_gateway=11.0.255.254
+  ip -n inet addr add "$lab_gateway/16" dev br0
+  lab_in inet sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.br0.send_redirects=0
+}
+
+# lab_outside NAMESPACE IP: its address on the internet
+lab_outside() {
+  ip -n "$1" addr add "$2/16" dev wan
+  [[ -z $lab_gateway ]] || ip -n "$1" route add 11.0.0.0/17 via "$lab_gateway"
+}
+
 lab_public() {
   ip netns add "$1"
   lab_plug "$1" wan "$1" inet br0
-  ip -n "$1" addr add "$2/16" dev wan
+  lab_outside "$1" "$2"
 }
 
 lab_home() {
   local name=$1 kind=$2 wan=$3 router=r-$1
   lab_homes=$((lab_homes + 1))
+  [[ $kind = open || $kind = fw6 ]] && router=$name
   ip netns add "$router"
-  ip netns add "$name"
   lab_plug "$router" wan "w$lab_homes" inet br0
-  ip -n "$router" addr add "$wan/16" dev wan
-  lab_bridge "$router" lan
-  ip -n "$router" addr add "10.0.$lab_homes.1/24" dev lan
-  lab_in "$router" sysctl -qw net.ipv4.ip_forward=1
-  lab_plug "$name" eth0 "p$lab_homes" "$router" lan
-  ip -n "$name" addr add "10.0.$lab_homes.2/24" dev eth0
-  ip -n "$name" route add default via "10.0.$lab_homes.1"
-  lab_rules "$kind" "$wan" | lab_in "$router" nft -f - || return 1
+  lab_outside "$router" "$wan"
+  case $kind in
+    open) ;;
+    fw6) echo 'table ip n { chain in { type filter hook input priority 0; iifname wan ct state new drop; }; }' | lab_in "$name" nft -f - ;;
+    *+*)
+      lab_behind "$router" "${kind#*+}" "$wan" "i-$name" wan "100.64.$lab_homes" \
+        && lab_behind "i-$name" "${kind%+*}" "100.64.$lab_homes.2" "$name" eth0 "10.0.$lab_homes"
+      ;;
+    *) lab_behind "$router" "$kind" "$wan" "$name" eth0 "10.0.$lab_homes" ;;
+  esac
+}
+
+# lab_behind ROUTER KIND OUTER-IP NAME INTERFACE NETWORK: makes a namespace a router, with a new one behind it at NETWORK.2
+lab_behind() {
+  ip netns add "$4"
+  lab_bridge "$1" lan
+  ip -n "$1" addr add "$6.1/24" dev lan
+  lab_in "$1" sysctl -qw net.ipv4.ip_forward=1
+  lab_plug "$4" "$5" "p$lab_homes" "$1" lan
+  ip -n "$4" addr add "$6.2/24" dev "$5"
+  ip -n "$4" route add default via "$6.1"
+  lab_rules "$2" "$3" | lab_in "$1" nft -f -
 }
 
 # What the router of a kind does, for nft. The guard at "input" keeps early packets from taking the port of a mapping to come.

@@ -1,42 +1,27 @@
 // Started by ./run, inside its namespaces: every caller pings every host, and the simulator is asked for the same pairs.
-import { spawn } from 'node:child_process'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { writeFileSync } from 'node:fs'
 import { check, finish, require } from '../interop/checks.mjs'
-import { Child, endAll } from '../interop/children.mjs'
+import { endAll } from '../interop/children.mjs'
+import { heatMap } from './picture.mjs'
+import { Running, launcher, lines } from './starling.mjs'
 
-const launcher = join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'starling')
 const kinds = process.argv.slice(2)
-/** To the kernel's NAT these are one for TCP, which lets in answers only; the simulated ones of these names let in more. */
-const LOOSER = ['full', 'arc']
+/** Not compared: for TCP the kernel's full and arc let in answers only, and the simulator has no tcp443. */
+const UNLIKE = ['full', 'arc', 'tcp443']
 
-class Running extends Child {
-  constructor (place, ...args) {
-    super(`starling ${args[0]} in ${place}`, 'ip', ['netns', 'exec', place, launcher, ...args, '--json'])
-  }
-
-  async quit () {
-    return this.exit ?? this.terminate()
-  }
-}
-
-/** The lines that a command prints with --json. */
-function lines (command, args) {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, [...args, '--json'])
-    let out = ''
-    let err = ''
-    child.stdout.on('data', text => { out += text })
-    child.stderr.on('data', text => { err += text })
-    child.on('error', reject)
-    child.on('close', () => {
-      const all = out.trim().split('\n').filter(Boolean).map(line => JSON.parse(line))
-      all.length ? resolve(all) : reject(new Error(err.slice(-600)))
-    })
+const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--relay',
+  '--stun-listen', '11.0.0.4:3478', '--stun-listen', '11.0.0.5:3478')
+const probe = (await mirror.heard('listening')).relay[0]
+for (const kind of kinds) {
+  await check(`netcheck finds the NAT ${kind}`, async () => {
+    const [said] = await lines('ip', ['netns', 'exec', `caller-${kind}`, launcher, 'netcheck', '--bootstrap', probe])
+    // Two NATs in a row look like the outer one; which ports of TCP are let out is not asked.
+    require(said.kind === (kind === 'tcp443' ? 'tcponly' : kind.split('+').at(-1)), JSON.stringify(said))
   })
 }
+await mirror.quit()
 
-const seed = new Running('relay', 'seed', '--listen', '11.0.0.1:9001', '--relay')
+const seed = new Running('relay', 'seed', '--listen', `11.0.0.1:${kinds.includes('tcp443') ? 443 : 9001}`, '--relay')
 const by = (await seed.heard('listening')).relay[0]
 const hosts = {}
 for (const kind of kinds) {
@@ -44,13 +29,14 @@ for (const kind of kinds) {
   hosts[kind] = (await host.heard('listening')).peerId
   await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
 }
-const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
+const modelled = kinds.filter(kind => kind !== 'tcp443')
+const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', modelled.join(',') || 'prc', ...args])
 const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
 
 /** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */
 function expected (caller, called) {
   const direct = simulated.some(all =>
-    all.find(one => one.event === 'pair' && one.caller === caller && one.called === called).direct > 0.5)
+    all.find(one => one.event === 'pair' && one.caller === caller && one.called === called)?.direct > 0.5)
   return direct ? 'direct' : 'relayed'
 }
 
@@ -67,14 +53,14 @@ const rows = []
 for (const caller of kinds) {
   const row = []
   for (const called of kinds) {
+    row.push('none')
     await check(`${caller} → ${called}`, async () => {
       const wanted = expected(caller, called)
       const said = await ping(`caller-${caller}`, hosts[called], ['--bootstrap', by], wanted === 'direct' ? 48 : 16)
-      row.push(said.path === 'direct' ? String(Math.round(said.directMs)) : said.path ?? 'none')
-      if (![caller, called].some(kind => LOOSER.includes(kind))) {
-        require(said.path === wanted, `${said.path}, and simulated ${wanted}`)
-      }
-      return `${said.path} (${said.method}), relayed after ${Math.round(said.relayedMs)} ms`
+      row[row.length - 1] = said.path === 'direct' ? String(Math.round(said.directMs)) : 'relay'
+      const unlike = [caller, called].some(kind => UNLIKE.includes(kind))
+      require(unlike || said.path === wanted, `${said.path}, and simulated ${wanted}`)
+      return `${said.path} (${said.method}), connected after ${Math.round(said.connectMs)} ms${unlike ? '; not compared' : ''}`
     })
   }
   rows.push([caller, ...row])
@@ -94,4 +80,5 @@ await check('prc → prc over QUIC by DCUtR alone', async () => {
 })
 await endAll()
 for (const row of [['from \\ to', ...kinds], ...rows]) console.log(row.map(cell => cell.padStart(10)).join(''))
+if (process.env.LAB_SVG) writeFileSync(process.env.LAB_SVG, heatMap(kinds, rows))
 finish()
