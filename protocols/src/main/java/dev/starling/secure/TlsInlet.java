@@ -9,6 +9,7 @@ final class TlsInlet {
     /** The longest record that may come: 2^14 bytes of plaintext, and 256 for type, padding and tag. */
     static final int RECORD_BYTES_MAX = TlsOutlet.PLAINTEXT_BYTES_MAX + 256;
 
+    private static final int GATHERED_BYTES_MAX = TlsOutlet.RECORDS_AT_ONCE * RECORD_BYTES_MAX;
     /** Records up to this long get an array of their own: an idle connection holds the last one, which is short. */
     private static final int SMALL_BYTES = 4096;
     /** After so many small records in turn, the large array is let go. */
@@ -21,6 +22,10 @@ final class TlsInlet {
     private @Nullable TlsKeys keys;
     private byte[] in = NOTHING;
     private ByteBuffer lent = ByteBuffer.wrap(in);
+    /** The application's bytes at the beginning of {@link #in} that have not been handed up; the present record lies behind them. */
+    private int gathered;
+
+    private int from;
     private int length;
     private int smallInTurn;
 
@@ -77,15 +82,16 @@ final class TlsInlet {
         int type = headerType();
         TlsKeys present = keys;
         makeRoom(frames.length());
+        from = gathered;
         if (present == null || (alertsInClear && type == TlsOutlet.ALERT && frames.length() == 2)) {
             length = frames.length();
-            System.arraycopy(frames.array(), frames.from(), in, 0, length);
+            System.arraycopy(frames.array(), frames.from(), in, from, length);
             return checked(type);
         }
         if (type != TlsOutlet.APPLICATION_DATA) {
             throw TlsFailure.unexpected("a record of type " + type + " that is not encrypted");
         }
-        int opened = present.open(frames.array(), TlsOutlet.HEADER_BYTES, frames.from(), frames.length(), in);
+        int opened = present.open(frames.array(), TlsOutlet.HEADER_BYTES, frames.from(), frames.length(), in, from);
         if (opened < 0) {
             throw new TlsFailure(
                     TlsAlert.BAD_RECORD_MAC,
@@ -97,14 +103,14 @@ final class TlsInlet {
 
     /** The type stands behind the content, then zeros may follow (RFC 8446 §5.2). */
     private int innerType(int opened) throws TlsFailure {
-        int last = opened - 1;
-        while (last >= 0 && in[last] == 0) {
+        int last = from + opened - 1;
+        while (last >= from && in[last] == 0) {
             last--;
         }
-        if (last < 0) {
+        if (last < from) {
             throw TlsFailure.unexpected("a record of padding only");
         }
-        length = last;
+        length = last - from;
         return checked(in[last] & 0xff);
     }
 
@@ -120,14 +126,40 @@ final class TlsInlet {
             throw TlsFailure.unexpected("an empty record of type " + type);
         }
         if (handshake) {
-            messages.add(in, 0, length);
+            messages.add(in, from, length);
         }
         return type;
     }
 
     /** The content of the record, lent until the next one. */
     ByteBuffer plaintext() {
-        return lent.clear().order(ByteOrder.BIG_ENDIAN).limit(length);
+        return lend(from, length);
+    }
+
+    /** Keeps the content of the record behind that of those before it; false where it has none. */
+    boolean gather() {
+        gathered += length;
+        return length > 0;
+    }
+
+    /** Whether the record that {@link #next} went to can be opened behind what has been gathered. */
+    boolean hasRoom() {
+        return gathered + frames.length() <= GATHERED_BYTES_MAX;
+    }
+
+    boolean hasGathered() {
+        return gathered > 0;
+    }
+
+    /** Takes what has been gathered, lent until the next record is opened. */
+    ByteBuffer takeGathered() {
+        int bytes = gathered;
+        gathered = 0;
+        return lend(0, bytes);
+    }
+
+    private ByteBuffer lend(int at, int bytes) {
+        return lent.clear().order(ByteOrder.BIG_ENDIAN).limit(at + bytes).position(at);
     }
 
     /** The next handshake message that is whole, or null. */
@@ -141,14 +173,17 @@ final class TlsInlet {
     }
 
     /** Grows as the records do. */
-    private void makeRoom(int bytes) {
+    private void makeRoom(int recordBytes) {
+        int bytes = gathered + recordBytes;
         smallInTurn = bytes <= SMALL_BYTES ? smallInTurn + 1 : 0;
         boolean large = in.length > SMALL_BYTES && smallInTurn <= SMALL_IN_TURN;
         if (large && in.length >= bytes) {
             return;
         }
-        int doubled = bytes <= SMALL_BYTES ? 0 : Math.min(2 * in.length, RECORD_BYTES_MAX);
-        in = new byte[Math.max(bytes, doubled)];
+        int doubled = bytes <= SMALL_BYTES ? 0 : Math.min(2 * in.length, GATHERED_BYTES_MAX);
+        byte[] larger = new byte[Math.max(bytes, doubled)];
+        System.arraycopy(in, 0, larger, 0, gathered);
+        in = larger;
         lent = ByteBuffer.wrap(in);
     }
 

@@ -44,8 +44,8 @@ final class TlsKeys {
     }
 
     /** Decrypts a record behind its header to {@code out}; returns the length, or −1 when it is not authentic. */
-    int open(byte[] in, int headerBytes, int from, int length, byte[] out) {
-        return aead().open(sequence++, in, from - headerBytes, headerBytes, in, from, length, out, 0);
+    int open(byte[] in, int headerBytes, int from, int length, byte[] out, int to) {
+        return aead().open(sequence++, in, from - headerBytes, headerBytes, in, from, length, out, to);
     }
 
     /** Gives back what can be made again. */

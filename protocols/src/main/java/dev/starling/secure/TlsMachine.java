@@ -118,8 +118,13 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             throw new ChannelFailure("out-of-order", "bytes before the beginning");
         }
         used(env);
-        while (stage != Stage.FAILED && stage != Stage.ENDED && inlet.next(data)) {
-            record(env);
+        try {
+            while (stage != Stage.FAILED && stage != Stage.ENDED && inlet.next(data)) {
+                record(env);
+            }
+        } finally {
+            // What was authentic counts, also where a later record is not.
+            handUp(env);
         }
         if (stage == Stage.ENDED) {
             data.position(data.limit()); // what follows an announced end is ignored (RFC 8446 §6.1)
@@ -139,7 +144,16 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
                 return;
             }
         }
+        if (!inlet.hasRoom()) {
+            handUp(env);
+        }
         int type = inlet.open(stage == Stage.HANDSHAKE);
+        if (type != TlsOutlet.APPLICATION_DATA) {
+            handUp(env);
+        }
+        if (stage == Stage.FAILED) {
+            return;
+        }
         switch (type) {
             case TlsOutlet.APPLICATION_DATA -> data(env);
             case TlsOutlet.HANDSHAKE -> messages(env);
@@ -152,12 +166,20 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         if (stage == Stage.HANDSHAKE) {
             throw TlsFailure.unexpected("bytes before the handshake is complete");
         }
-        ByteBuffer plaintext = inlet.plaintext();
-        if (plaintext.hasRemaining()) {
-            recordsWithoutData = 0;
-            env.out(new LayerOutput.Up<>(plaintext));
-        } else {
+        if (!inlet.gather()) {
             withoutData();
+            return;
+        }
+        recordsWithoutData = 0;
+        if (inlet.plaintext().remaining() < TlsOutlet.PLAINTEXT_BYTES_MAX) {
+            // Only full records are waited for, so that a connection with small ones holds little.
+            handUp(env);
+        }
+    }
+
+    private void handUp(Env<? super LayerOutput<Secured>> env) {
+        if (inlet.hasGathered()) {
+            env.out(new LayerOutput.Up<>(inlet.takeGathered()));
         }
     }
 
@@ -222,7 +244,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         if (content.remaining() != 2) {
             throw TlsFailure.malformed("an alert of " + content.remaining() + " bytes");
         }
-        int number = content.get(1) & 0xff;
+        int number = content.get(content.position() + 1) & 0xff;
         if (number == TlsAlert.USER_CANCELED.number) {
             withoutData();
         } else if (number == TlsAlert.CLOSE_NOTIFY.number && stage == Stage.TRANSPORT) {

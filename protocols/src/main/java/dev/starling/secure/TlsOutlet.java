@@ -18,6 +18,9 @@ final class TlsOutlet {
     /** The most plaintext that a record holds. */
     static final int PLAINTEXT_BYTES_MAX = 1 << 14;
 
+    /** So many records pass the layers around this one together: a quarter of the calls, for what Noise holds in one frame. */
+    static final int RECORDS_AT_ONCE = 4;
+
     static final int CHANGE_CIPHER_SPEC = 20;
     static final int ALERT = 21;
     static final int HANDSHAKE = 22;
@@ -90,12 +93,14 @@ final class TlsOutlet {
     /** Sends all of {@code data}, in records as large as possible. */
     void data(ByteBuffer data, Env<? super LayerOutput<Secured>> env) {
         int limit = data.limit();
-        while (data.hasRemaining()) {
+        for (int records = 1; data.hasRemaining(); records++) {
             changeWornKey();
             data.limit(data.position() + Math.min(PLAINTEXT_BYTES_MAX, data.remaining()));
             record(APPLICATION_DATA, data);
             data.limit(limit);
-            flush(env);
+            if (records % RECORDS_AT_ONCE == 0 || !data.hasRemaining()) {
+                flush(env);
+            }
         }
     }
 
@@ -154,7 +159,8 @@ final class TlsOutlet {
     private void makeRoom(int bytes) {
         int needed = length + bytes;
         if (out.length < needed) {
-            int doubled = Math.min(2 * out.length, HEADER_BYTES + PLAINTEXT_BYTES_MAX + OVERHEAD_BYTES);
+            int doubled =
+                    Math.min(2 * out.length, RECORDS_AT_ONCE * (HEADER_BYTES + PLAINTEXT_BYTES_MAX + OVERHEAD_BYTES));
             out = Arrays.copyOf(out, Math.max(CAPACITY_BYTES_MIN, Math.max(needed, doubled)));
             lent = ByteBuffer.wrap(out);
         }

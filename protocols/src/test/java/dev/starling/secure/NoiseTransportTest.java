@@ -9,6 +9,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
 import dev.starling.identity.ChaCha20Poly1305;
+import dev.starling.testing.Allocated;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -229,7 +230,7 @@ class NoiseTransportTest {
     }
 
     @Test
-    void a_hundred_megabytes_make_no_garbage_but_the_ciphers() throws ReflectiveOperationException {
+    void a_hundred_megabytes_make_no_garbage_but_the_ciphers() {
         Pipe pipe = new Pipe(alice, bob);
         ByteBuffer data = ByteBuffer.wrap(noise(MB).toArray());
         long bytesPerMb = allocatedBytesPerMb(() -> pipe.sender.handle(new LayerInput.FromAbove(data.rewind()), pipe));
@@ -251,24 +252,14 @@ class NoiseTransportTest {
         assertThat(bareBytesPerMb).isLessThan(128 * 1024);
     }
 
-    private static long allocatedBytesPerMb(Runnable oneMb) throws ReflectiveOperationException {
+    private static long allocatedBytesPerMb(Runnable oneMb) {
         for (int i = 0; i < 10; i++) {
             oneMb.run();
         }
-        long before = allocatedBytes();
+        long before = Allocated.bytes();
         for (int i = 0; i < 100; i++) {
             oneMb.run();
         }
-        return (allocatedBytes() - before) / 100;
-    }
-
-    /** By reflection, as this module does not read the JDK's management modules. */
-    private static long allocatedBytes() throws ReflectiveOperationException {
-        Object threads = Class.forName("java.lang.management.ManagementFactory")
-                .getMethod("getThreadMXBean")
-                .invoke(null);
-        return (Long) Class.forName("com.sun.management.ThreadMXBean")
-                .getMethod("getCurrentThreadAllocatedBytes")
-                .invoke(threads);
+        return (Allocated.bytes() - before) / 100;
     }
 }

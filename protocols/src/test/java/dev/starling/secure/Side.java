@@ -132,6 +132,9 @@ final class Side implements Env<LayerOutput<Secured>> {
                 if (secured == null) {
                     throw new AssertionError("plaintext before the handshake was complete");
                 }
+                if (ends > 0) {
+                    throw new AssertionError("plaintext behind the end");
+                }
                 plaintext.writeBytes(copy(data).shared());
             }
             case LayerOutput.Ready<Secured>(Secured result) -> secured = result;

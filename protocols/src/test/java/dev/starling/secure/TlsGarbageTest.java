@@ -8,6 +8,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
 import dev.starling.identity.AesGcm;
+import dev.starling.testing.Allocated;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class TlsGarbageTest {
     }
 
     @Test
-    void thirty_megabytes_make_no_garbage_but_the_ciphers() throws ReflectiveOperationException {
+    void thirty_megabytes_make_no_garbage_but_the_ciphers() {
         Side alice = TlsSides.alice().begin();
         Side bob = TlsSides.bob().begin();
         Side.exchange(alice, bob, 1000);
@@ -89,24 +90,14 @@ class TlsGarbageTest {
         assertThat(bareBytesPerMb).isLessThan(RECORDS_PER_MB * 4096);
     }
 
-    private static long allocatedBytesPerMb(Runnable oneMb) throws ReflectiveOperationException {
+    private static long allocatedBytesPerMb(Runnable oneMb) {
         for (int i = 0; i < 10; i++) {
             oneMb.run();
         }
-        long before = allocatedBytes();
+        long before = Allocated.bytes();
         for (int i = 0; i < 20; i++) {
             oneMb.run();
         }
-        return (allocatedBytes() - before) / 20;
-    }
-
-    /** By reflection, as this module does not read the JDK's management modules. */
-    private static long allocatedBytes() throws ReflectiveOperationException {
-        Object threads = Class.forName("java.lang.management.ManagementFactory")
-                .getMethod("getThreadMXBean")
-                .invoke(null);
-        return (Long) Class.forName("com.sun.management.ThreadMXBean")
-                .getMethod("getCurrentThreadAllocatedBytes")
-                .invoke(threads);
+        return (Allocated.bytes() - before) / 20;
     }
 }

@@ -130,10 +130,42 @@ class TlsTest {
     void records_are_as_large_as_they_may_be() {
         Pair pair = Pair.ready();
         pair.alice.send(noise(16_384 * 2 + 1));
-        assertThat(pair.alice.sent.stream().map(Bytes::length)).containsExactly(16_406, 16_406, 23);
-        pair.alice.takeSent();
+        assertThat(pair.alice.takeSent().length()).isEqualTo(16_406 + 16_406 + 23);
         pair.alice.send(Bytes.EMPTY);
         assertThat(pair.alice.sent).isEmpty();
+    }
+
+    @Test
+    void four_records_at_most_are_held_at_once_in_either_direction() {
+        Pair pair = Pair.ready();
+        pair.alice.send(noise(16_384 * 9));
+        assertThat(pair.alice.sent.stream().map(Bytes::length)).containsExactly(4 * 16_406, 4 * 16_406, 16_406);
+        pair.bob.receive(pair.alice.takeSent());
+        assertThat(pair.bob.received()).isEqualTo(noise(16_384 * 9));
+        assertThat(((TlsMachine) pair.bob.machine).bufferBytes()).isLessThan(5 * 16_384);
+    }
+
+    @Test
+    void full_records_come_before_the_end_that_arrives_with_them() {
+        Pair pair = Pair.ready();
+        pair.alice.send(noise(16_384 * 2));
+        pair.alice.endAbove();
+        pair.bob.receive(pair.alice.takeSent());
+        assertThat(pair.bob.received()).isEqualTo(noise(16_384 * 2));
+        assertThat(pair.bob.ends).isEqualTo(1);
+        assertThat(pair.bob.code()).isEmpty();
+    }
+
+    @Test
+    void of_records_that_arrive_together_those_before_a_forged_one_count() {
+        Pair pair = Pair.ready();
+        Bytes data = noise(16_384 * 3);
+        pair.alice.send(data);
+        byte[] wire = pair.alice.takeSent().toArray();
+        wire[wire.length - 100] ^= 1;
+        pair.bob.receive(Bytes.wrap(wire));
+        assertThat(pair.bob.received()).isEqualTo(data.slice(0, 16_384 * 2));
+        assertThat(pair.bob.code()).isEqualTo("bad-mac");
     }
 
     @Test
