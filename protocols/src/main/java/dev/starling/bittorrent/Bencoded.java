@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,42 +18,25 @@ import org.jspecify.annotations.Nullable;
  * the first counts. What is asked for and is not there, or of another kind, is absent.
  */
 public final class Bencoded {
-    /** Deeper than anything that is in use. */
-    private static final int DEPTH_MAX = 64;
-
-    private static final int DIGITS_MAX = 19;
-
+    private final Outline outline;
     private final byte[] source;
     private final int from;
     private final int to;
-    private final @Nullable Long number;
-    private final @Nullable List<Bencoded> items;
-    private final @Nullable Map<String, Bencoded> table;
-    /** Where the bytes of a string begin. */
-    private final int content;
+    /** Where the values of a list begin, or the keys of a table; found when one is first asked for. */
+    private volatile int @Nullable [] parts;
 
-    private Bencoded(
-            byte[] source,
-            int from,
-            int to,
-            int content,
-            @Nullable Long number,
-            @Nullable List<Bencoded> items,
-            @Nullable Map<String, Bencoded> table) {
-        this.source = source;
+    private Bencoded(Outline outline, int from) {
+        this.outline = outline;
         this.from = from;
-        this.to = to;
-        this.content = content;
-        this.number = number;
-        this.items = items;
-        this.table = table;
+        source = outline.source();
+        to = outline.endOf(from);
     }
 
     /**
      * Reads a value, with nothing behind it but ends of lines, which some editors leave.
      *
      * @param source not changed afterwards
-     * @param valuesMax more than so many are refused, since each takes far more memory than its two bytes
+     * @param valuesMax more than so many are refused, since a list or a table takes eight bytes of memory, however short it is
      * @throws IllegalArgumentException for anything else, with the place
      */
     public static Bencoded read(byte[] source, int valuesMax) {
@@ -67,7 +51,7 @@ public final class Bencoded {
 
     /** Reads the value that the source begins with; {@link #end} says where it ends. */
     public static Bencoded first(byte[] source, int valuesMax) {
-        return new Reading(source, valuesMax).value(0, 0);
+        return new Bencoded(Outline.of(source, valuesMax), 0);
     }
 
     /** Where what is behind it begins. */
@@ -81,16 +65,21 @@ public final class Bencoded {
     }
 
     public Optional<Long> number() {
-        return Optional.ofNullable(number);
+        return source[from] == 'i' ? Optional.of(outline.numberAt(from)) : Optional.empty();
     }
 
     /** The bytes of a string. */
     public Optional<Bytes> bytes() {
-        return isBytes() ? Optional.of(Bytes.of(source, content, to - content)) : Optional.empty();
+        return isBytes() ? Optional.of(Bytes.of(source, content(), to - content())) : Optional.empty();
     }
 
     private boolean isBytes() {
-        return number == null && items == null && table == null;
+        return source[from] <= '9';
+    }
+
+    /** Where the bytes of a string begin. */
+    private int content() {
+        return outline.contentOf(from);
     }
 
     /** A string as text: UTF-8 or, where it is not that, the Western letters that old programs wrote. */
@@ -98,6 +87,7 @@ public final class Bencoded {
         if (!isBytes()) {
             return Optional.empty();
         }
+        int content = content();
         ByteBuffer bytes = ByteBuffer.wrap(source, content, to - content);
         try {
             CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(bytes);
@@ -107,23 +97,66 @@ public final class Bencoded {
         }
     }
 
-    /** The values of a list; none for anything else. */
+    /** The values of a list, each made when it is asked for; none for anything else. */
     public List<Bencoded> items() {
-        return items == null ? List.of() : items;
+        if (source[from] != 'l') {
+            return List.of();
+        }
+        int[] items = parts();
+        return new AbstractList<>() {
+            @Override
+            public Bencoded get(int index) {
+                return new Bencoded(outline, items[index]);
+            }
+
+            @Override
+            public int size() {
+                return items.length;
+            }
+        };
     }
 
-    /** The values of a table, in the order of the source; none for anything else. */
+    /** How many keys a table has, also those that stand twice; 0 for anything else. */
+    public int keys() {
+        return isTable() ? parts().length : 0;
+    }
+
+    /** The values of a table, in the order of the source; none for anything else. Takes memory for each of its {@link #keys}. */
     public Map<String, Bencoded> table() {
-        return table == null ? Map.of() : table;
+        Map<String, Bencoded> table = new LinkedHashMap<>();
+        for (int i = 0; i < keys(); i++) {
+            int content = outline.contentOf(parts()[i]);
+            int end = outline.endOf(parts()[i]);
+            table.putIfAbsent(
+                    new String(source, content, end - content, StandardCharsets.ISO_8859_1),
+                    new Bencoded(outline, end));
+        }
+        return table;
     }
 
     public boolean isTable() {
-        return table != null;
+        return source[from] == 'd';
     }
 
-    /** A value of a table. */
+    /** A value of a table. Goes through all keys: who asks for many takes the {@link #table}. */
     public Optional<Bencoded> get(String key) {
-        return table == null ? Optional.empty() : Optional.ofNullable(table.get(key));
+        byte[] wanted = key.getBytes(StandardCharsets.ISO_8859_1);
+        for (int i = 0; i < keys(); i++) {
+            int end = outline.endOf(parts()[i]);
+            if (Arrays.equals(source, outline.contentOf(parts()[i]), end, wanted, 0, wanted.length)) {
+                return Optional.of(new Bencoded(outline, end));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private int[] parts() {
+        int[] known = parts;
+        if (known == null) {
+            known = outline.partsOf(from);
+            parts = known;
+        }
+        return known;
     }
 
     public long number(String key, long otherwise) {
@@ -140,109 +173,5 @@ public final class Bencoded {
 
     public List<Bencoded> items(String key) {
         return get(key).map(Bencoded::items).orElse(List.of());
-    }
-
-    /** One pass over a source. */
-    private static final class Reading {
-        private final byte[] source;
-        private int left;
-
-        Reading(byte[] source, int valuesMax) {
-            this.source = source;
-            left = valuesMax;
-        }
-
-        private IllegalArgumentException wrong(String what, int at) {
-            return new IllegalArgumentException(what + " at byte " + at);
-        }
-
-        private byte at(int index) {
-            if (index >= source.length) {
-                throw wrong("it ends too soon,", index);
-            }
-            return source[index];
-        }
-
-        Bencoded value(int from, int depth) {
-            if (depth > DEPTH_MAX) {
-                throw wrong("more than " + DEPTH_MAX + " levels", from);
-            }
-            if (--left < 0) {
-                throw wrong("too many values", from);
-            }
-            return switch (at(from)) {
-                case 'i' -> {
-                    int end = from + 1;
-                    long number = digits(end, 'e', true);
-                    while (at(end) != 'e') {
-                        end++;
-                    }
-                    yield new Bencoded(source, from, end + 1, 0, number, null, null);
-                }
-                case 'l' -> list(from, depth);
-                case 'd' -> table(from, depth);
-                default -> string(from);
-            };
-        }
-
-        private Bencoded list(int from, int depth) {
-            List<Bencoded> items = new ArrayList<>();
-            int at = from + 1;
-            while (at(at) != 'e') {
-                Bencoded item = value(at, depth + 1);
-                items.add(item);
-                at = item.to;
-            }
-            return new Bencoded(source, from, at + 1, 0, null, items, null);
-        }
-
-        private Bencoded table(int from, int depth) {
-            Map<String, Bencoded> table = new LinkedHashMap<>();
-            int at = from + 1;
-            while (at(at) != 'e') {
-                Bencoded key = string(at);
-                Bencoded value = value(key.to, depth + 1);
-                table.putIfAbsent(
-                        new String(source, key.content, key.to - key.content, StandardCharsets.ISO_8859_1), value);
-                at = value.to;
-            }
-            return new Bencoded(source, from, at + 1, 0, null, null, table);
-        }
-
-        private Bencoded string(int from) {
-            long length = digits(from, ':', false);
-            int content = from;
-            while (at(content) != ':') {
-                content++;
-            }
-            content++;
-            if (length > source.length - content) {
-                throw wrong("a string of " + length + " bytes, more than there are,", from);
-            }
-            return new Bencoded(source, from, content + (int) length, content, null, null, null);
-        }
-
-        /** A number in its only form: without zeros before it, and never −0. */
-        private long digits(int from, char end, boolean signed) {
-            int at = from;
-            boolean negative = signed && at(at) == '-';
-            if (negative) {
-                at++;
-            }
-            int first = at;
-            long number = 0;
-            while (at(at) != end) {
-                int digit = source[at] - '0';
-                if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX) {
-                    throw wrong("no number", from);
-                }
-                number = number * 10 + digit;
-                at++;
-            }
-            if (at == first || number < 0 || (source[first] == '0' && (at > first + 1 || negative))) {
-                throw wrong("no number", from);
-            }
-            return negative ? -number : number;
-        }
     }
 }

@@ -15,6 +15,8 @@ final class FileTree {
     // A folder's name, and the hashes of equal files, are written once and take memory for each file.
     private static final int PIECES_MAX = 1 << 21;
     private static final int LETTERS_MAX = 32 << 20;
+    /** A file takes two: its own, and the empty one below. */
+    private static final int NAMES_MAX = 1_000_000;
 
     private final long pieceBytes;
     private static final int HASH_BYTES = 32;
@@ -26,6 +28,7 @@ final class FileTree {
 
     private long at;
     private long letters;
+    private long names;
 
     /** What a file's pieces are checked against. */
     private record Root(long bytes, Bytes hash) {}
@@ -70,6 +73,11 @@ final class FileTree {
      * @throws IllegalArgumentException for hashes of other files
      */
     Bytes hashes(Bencoded layers) {
+        if (layers.keys() > roots.size()) {
+            throw new IllegalArgumentException(
+                    "the torrent has hashes for " + layers.keys() + " files, and " + roots.size() + " files");
+        }
+        Map<String, Bencoded> byRoot = layers.table();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         Bytes nothing = PieceHash.nothing((int) pieceBytes);
         for (Root root : roots) {
@@ -77,7 +85,8 @@ final class FileTree {
                 all.writeBytes(root.hash.shared());
                 continue;
             }
-            Bytes layer = layers.bytes(new String(root.hash.shared(), StandardCharsets.ISO_8859_1));
+            Bencoded given = byRoot.get(new String(root.hash.shared(), StandardCharsets.ISO_8859_1));
+            Bytes layer = given == null ? Bytes.EMPTY : given.bytes().orElse(Bytes.EMPTY);
             if (layer.isEmpty()) {
                 return Bytes.EMPTY;
             }
@@ -101,6 +110,10 @@ final class FileTree {
     }
 
     private void walk(Bencoded folder, List<String> path) {
+        names += folder.keys();
+        if (names > NAMES_MAX) {
+            throw new IllegalArgumentException("the torrent's tree of files has more than " + NAMES_MAX + " names");
+        }
         for (Map.Entry<String, Bencoded> entry : folder.table().entrySet()) {
             if (entry.getKey().isEmpty()) {
                 add(path, entry.getValue());

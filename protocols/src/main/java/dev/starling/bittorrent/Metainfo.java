@@ -81,12 +81,15 @@ public record Metainfo(
                 .orElseThrow(() -> new IllegalArgumentException("this is no torrent file: it has no \"info\""));
         List<List<String>> trackers = new ArrayList<>();
         for (Bencoded tier : all.items("announce-list")) {
-            trackers.add(texts(tier));
-        }
-        trackers.removeIf(List::isEmpty);
-        if (trackers.size() > TIERS_MAX) {
-            throw new IllegalArgumentException("the torrent wants " + trackers.size()
-                    + " trackers to be asked at once; at most " + TIERS_MAX + " are");
+            List<String> some = texts(tier);
+            if (!some.isEmpty()) {
+                trackers.add(some);
+            }
+            if (trackers.size() > TIERS_MAX) {
+                throw new IllegalArgumentException("the torrent wants "
+                        + all.items("announce-list").size() + " trackers to be asked at once; at most " + TIERS_MAX
+                        + " are");
+            }
         }
         if (trackers.isEmpty() && !all.text("announce", "").isBlank()) {
             trackers.add(List.of(all.text("announce", "").strip()));
@@ -158,7 +161,10 @@ public record Metainfo(
     }
 
     private static boolean isSingle(Bencoded info, String name) {
-        Map<String, Bencoded> tree = info.get("file tree").map(Bencoded::table).orElse(Map.of());
+        Map<String, Bencoded> tree = info.get("file tree")
+                .filter(root -> root.keys() == 1)
+                .map(Bencoded::table)
+                .orElse(Map.of());
         return tree.size() == 1
                 && tree.values().iterator().next().get("").isPresent()
                 && FileTree.text(tree.keySet().iterator().next()).equals(name);
@@ -179,9 +185,13 @@ public record Metainfo(
         }
         List<File> files = new ArrayList<>(given.size());
         for (Bencoded file : given) {
-            List<String> path = file.items(file.get("path.utf-8").isPresent() ? "path.utf-8" : "path").stream()
-                    .map(part -> part.text().orElse(""))
-                    .toList();
+            List<Bencoded> names = file.items(file.get("path.utf-8").isPresent() ? "path.utf-8" : "path");
+            if (names.size() > PATH_LETTERS_MAX) {
+                throw new IllegalArgumentException("the torrent has a path of " + names.size() + " names; at most "
+                        + PATH_LETTERS_MAX + " letters are taken");
+            }
+            List<String> path =
+                    names.stream().map(name -> name.text().orElse("")).toList();
             boolean padding = file.text("attr", "").contains("p");
             files.add(new File(path(path, padding), length(file), padding));
         }

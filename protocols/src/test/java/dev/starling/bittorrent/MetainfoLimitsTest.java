@@ -1,12 +1,17 @@
 package dev.starling.bittorrent;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.starling.testing.Allocated;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small torrent files that would take much memory, or many connections. */
 class MetainfoLimitsTest {
@@ -43,7 +48,22 @@ class MetainfoLimitsTest {
 
     @Test
     void a_path_of_thousands_of_folders_is_refused() {
-        refused(Map.of("info", first(5_000)), "a path of 9999 letters");
+        refused(Map.of("info", first(3_000)), "a path of 5999 letters");
+        refused(Map.of("info", first(5_000)), "a path of 5000 names");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"le", "de", "0:", "i7e"})
+    void millions_of_empty_values_are_refused_for_a_few_bytes_each(String value) {
+        int count = 2_900_000;
+        byte[] files = ("l" + value.repeat(count) + "e").getBytes(StandardCharsets.US_ASCII);
+        byte[] file = Bencode.table(Map.of("info", info(Map.of("files", files))));
+
+        long before = Allocated.bytes();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Metainfo.read(file))
+                .withMessageContaining("files, not " + count);
+        assertThat(Allocated.bytes() - before).isLessThan(16L * count);
     }
 
     @Test

@@ -1,0 +1,156 @@
+package dev.starling.bittorrent;
+
+import java.util.Arrays;
+
+/**
+ * Bytes that were found to begin with a value of BEP 3, and where its lists and tables end. Nothing else is kept, so that
+ * millions of tiny values cost a stranger almost as much as us.
+ */
+final class Outline {
+    /** Deeper than anything that is in use. */
+    private static final int DEPTH_MAX = 64;
+
+    private static final int DIGITS_MAX = 19;
+
+    private final byte[] source;
+    /** Of lists and tables, by where they begin. Empty in the first pass, which counts them. */
+    private final int[] begins;
+
+    private final int[] ends;
+    private int nested;
+    private int valuesLeft;
+
+    private Outline(byte[] source, int valuesMax, int room) {
+        this.source = source;
+        valuesLeft = valuesMax;
+        begins = new int[room];
+        ends = new int[room];
+        check(0, 0);
+    }
+
+    /** @throws IllegalArgumentException for what is no value, or has more than so many in it, with the place */
+    static Outline of(byte[] source, int valuesMax) {
+        return new Outline(source, valuesMax, new Outline(source, valuesMax, 0).nested);
+    }
+
+    byte[] source() {
+        return source;
+    }
+
+    /** Where what is behind a value begins. */
+    int endOf(int from) {
+        return switch (source[from]) {
+            case 'i' -> behind('e', from);
+            case 'l', 'd' -> ends[Arrays.binarySearch(begins, from)];
+            default -> endOfString(from);
+        };
+    }
+
+    long numberAt(int from) {
+        return digits(from + 1, 'e', true);
+    }
+
+    /** Where the bytes of a string begin. */
+    int contentOf(int from) {
+        return behind(':', from);
+    }
+
+    /** Where the values of a list begin, or the keys of a table. */
+    int[] partsOf(int from) {
+        int count = 0;
+        for (int at = from + 1; source[at] != 'e'; at = nextPart(from, at)) {
+            count++;
+        }
+        int[] parts = new int[count];
+        for (int i = 0, at = from + 1; i < count; i++, at = nextPart(from, at)) {
+            parts[i] = at;
+        }
+        return parts;
+    }
+
+    private int nextPart(int whole, int part) {
+        return source[whole] == 'd' ? endOf(endOf(part)) : endOf(part);
+    }
+
+    /** Goes through a value, and tells where it ends. */
+    private int check(int from, int depth) {
+        if (depth > DEPTH_MAX) {
+            throw wrong("more than " + DEPTH_MAX + " levels", from);
+        }
+        if (--valuesLeft < 0) {
+            throw wrong("too many values", from);
+        }
+        return switch (at(from)) {
+            case 'i' -> {
+                numberAt(from);
+                yield behind('e', from);
+            }
+            case 'l', 'd' -> checkParts(from, depth);
+            default -> endOfString(from);
+        };
+    }
+
+    private int checkParts(int from, int depth) {
+        int index = nested++;
+        int at = from + 1;
+        while (at(at) != 'e') {
+            at = check(source[from] == 'd' ? endOfString(at) : at, depth + 1);
+        }
+        if (index < begins.length) {
+            begins[index] = from;
+            ends[index] = at + 1;
+        }
+        return at + 1;
+    }
+
+    private int endOfString(int from) {
+        long length = digits(from, ':', false);
+        int content = contentOf(from);
+        if (length > source.length - content) {
+            throw wrong("a string of " + length + " bytes, more than there are,", from);
+        }
+        return content + (int) length;
+    }
+
+    private int behind(char mark, int from) {
+        int at = from;
+        while (at(at) != mark) {
+            at++;
+        }
+        return at + 1;
+    }
+
+    /** A number in its only form: without zeros before it, and never −0. */
+    private long digits(int from, char end, boolean signed) {
+        int at = from;
+        boolean negative = signed && at(at) == '-';
+        if (negative) {
+            at++;
+        }
+        int first = at;
+        long number = 0;
+        while (at(at) != end) {
+            int digit = source[at] - '0';
+            if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX) {
+                throw wrong("no number", from);
+            }
+            number = number * 10 + digit;
+            at++;
+        }
+        if (at == first || number < 0 || (source[first] == '0' && (at > first + 1 || negative))) {
+            throw wrong("no number", from);
+        }
+        return negative ? -number : number;
+    }
+
+    private byte at(int index) {
+        if (index >= source.length) {
+            throw wrong("it ends too soon,", index);
+        }
+        return source[index];
+    }
+
+    private static IllegalArgumentException wrong(String what, int at) {
+        return new IllegalArgumentException(what + " at byte " + at);
+    }
+}
