@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ public final class Torrent implements AutoCloseable {
     private final Map<PeerLink, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, Serving> servings = new ConcurrentHashMap<>();
     private final AtomicInteger nextNumber = new AtomicInteger();
+    private final AtomicBoolean opening = new AtomicBoolean();
     private final Pending<Metainfo> described;
     private final Pending<Integer> checked;
     private final Pending<String> complete;
@@ -136,8 +138,12 @@ public final class Torrent implements AutoCloseable {
 
     // ---- what it is told
 
-    /** What the torrent is. */
+    /** What the torrent is; its files are opened once, whoever else tells it. */
     void describe(Metainfo known) {
+        if (!opening.compareAndSet(false, true)) {
+            return;
+        }
+        run.give(new TorrentInput.Known(known));
         world.spawn("looks at " + known.name(), () -> {
             try {
                 open(known);

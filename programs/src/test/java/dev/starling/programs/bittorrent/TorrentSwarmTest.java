@@ -113,6 +113,20 @@ class TorrentSwarmTest {
     }
 
     @Test
+    void files_are_opened_once_although_a_peer_is_there_before_they_have_been_looked_at() {
+        List<MemoryFiles> opened = new ArrayList<>();
+        Torrent fetched = client().add(torrent, known -> {
+            opened.add(new MemoryFiles(BYTES));
+            world.sleep(Duration.ofSeconds(5));
+            return opened.getFirst();
+        });
+        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+
+        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(opened).singleElement().extracting(files -> files.bytes).isEqualTo(film);
+    }
+
+    @Test
     void pieces_that_the_torrent_does_not_have_are_not_looked_for() {
         MemoryFiles files = MemoryFiles.of(film, PIECE);
         files.present.set(101, 109);

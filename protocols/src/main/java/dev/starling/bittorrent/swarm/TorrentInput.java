@@ -19,6 +19,9 @@ public sealed interface TorrentInput {
 
     record Received(int peer, WireMessage message) implements TorrentInput {}
 
+    /** The torrent is known, so that nobody is asked for it while its files are looked at. */
+    record Known(Metainfo torrent) implements TorrentInput {}
+
     /** The torrent is known and its files are open. Once. */
     record Opened(Metainfo torrent, BitSet have) implements TorrentInput {}
 

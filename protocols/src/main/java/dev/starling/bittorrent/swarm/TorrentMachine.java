@@ -92,6 +92,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                     }
                 }
             }
+            case TorrentInput.Known in -> known(in.torrent());
             case TorrentInput.Opened in -> opened(in, env);
             case TorrentInput.Checked in -> checked(in, env);
             case TorrentInput.Served in -> {
@@ -343,13 +344,17 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
+    private void known(Metainfo torrent) {
+        secret = torrent.secret();
+        metadata.known(torrent.info());
+    }
+
     // ---- what they have
 
     private void opened(TorrentInput.Opened in, Env<? super TorrentOutput> env) {
         Picker opened = new Picker(in.torrent(), in.have());
         picker = opened;
-        secret = in.torrent().secret();
-        metadata.known(in.torrent().info());
+        known(in.torrent());
         for (Partner partner : List.copyOf(partners.values())) {
             if (partner.theirs.extended()) {
                 partner.say(extended(), env);
