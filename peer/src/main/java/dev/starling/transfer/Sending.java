@@ -34,6 +34,9 @@ public final class Sending implements AutoCloseable {
         /** He wants it. */
         record Wanted() implements News {}
 
+        /** His connection has ended before he had it; he may come back by it, or by the code. */
+        record CutOff() implements News {}
+
         /** He has it. */
         record Finished() implements News {}
 
@@ -150,6 +153,7 @@ public final class Sending implements AutoCloseable {
                 counts.asked++;
             }
             case News.Wanted wanted -> wanted(counts);
+            case News.CutOff gone -> counts.stuck = true;
             case News.Finished done -> {
                 counts.taking--;
                 finished.incrementAndGet();

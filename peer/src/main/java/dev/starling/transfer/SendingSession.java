@@ -50,6 +50,7 @@ final class SendingSession implements AutoCloseable {
     private long seen = -1;
 
     private boolean stuck;
+    private volatile boolean cutOff;
 
     SendingSession(
             Transfers transfers,
@@ -85,9 +86,9 @@ final class SendingSession implements AutoCloseable {
         return stuck;
     }
 
-    /** What {@link #isStuck} said last. */
+    /** What {@link #isStuck} said last, or whether the connection is known to have ended. */
     boolean wasStuck() {
-        return stuck && isActive();
+        return (stuck || cutOff) && isActive();
     }
 
     /** The receiver has come back another way. */
@@ -298,7 +299,10 @@ final class SendingSession implements AutoCloseable {
             Optional<PeerException> gone = Optional.empty();
             while (next.isPresent()) {
                 switch (next.get()) {
-                    case Visit.Began began -> here = true;
+                    case Visit.Began began -> {
+                        here = true;
+                        cutOff = false;
+                    }
                     case Visit.Served served -> {
                         return;
                     }
@@ -308,6 +312,8 @@ final class SendingSession implements AutoCloseable {
                         }
                         here = false;
                         gone = Optional.of(why);
+                        cutOff = true;
+                        news.put(new Sending.News.CutOff());
                     }
                     case Visit.NoWay(PeerException why) -> {
                         // Unless he has come by a way of his own meanwhile, only later than usual.

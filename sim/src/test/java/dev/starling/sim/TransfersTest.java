@@ -240,6 +240,30 @@ class TransfersTest {
     }
 
     @Test
+    void a_receiver_whose_connection_has_ended_is_served_again_at_once() {
+        world.bandwidth(20_000_000, 1 << 20);
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            Code code = sending.code();
+            Peer first = open();
+            world.spawn("first attempt", () -> assertThatThrownBy(() -> take(first, code, disk)));
+            world.runUntil(() -> disk.written > 0, Duration.ofSeconds(20));
+            first.close();
+            assertThat(disk.finished).isFalse();
+
+            Duration began = world.elapsed();
+            try (Getting again = Transfers.on(open()).get(code, TransfersTest::set)) {
+                again.offered();
+                assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(1));
+                again.take(disk);
+            }
+            sending.await();
+        }
+        isThere(film, disk);
+    }
+
+    @Test
     void what_is_wrong_on_the_disk_is_sent_again() {
         Film film = new Film();
         Disk disk = new Disk();
