@@ -48,12 +48,16 @@ final class SwarmNotes implements AutoCloseable {
         }
     }
 
-    private void look(Torrent.Progress now) {
+    private void nameBanned(Torrent.Progress now) {
         for (Endpoint one : now.banned()) {
             if (banned.add(one)) {
                 say(one + " gave wrong pieces, and is not talked to any more");
             }
         }
+    }
+
+    private void look(Torrent.Progress now) {
+        nameBanned(now);
         alone = now.state().peers() > 0 ? 0 : alone + 1;
         if (alone == ALONE_MAX) {
             say("nobody who has it is found so far; looking further, until Ctrl-C");
@@ -76,6 +80,7 @@ final class SwarmNotes implements AutoCloseable {
         watching.interrupt();
         try {
             watching.join();
+            nameBanned(torrent.progress());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
