@@ -8,7 +8,6 @@ import dev.starling.cli.frame.CommonOptions;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.GivenPath;
-import dev.starling.cli.frame.HelpLines;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
@@ -39,6 +38,8 @@ final class Dispatch {
     private final Shell shell;
     private String commandName = CommandModel.PROGRAM;
     private boolean json;
+    /** Whether help was asked for by the command of that name, which tells all. */
+    private boolean wholeHelp;
 
     Dispatch(Shell shell) {
         this.shell = shell;
@@ -82,6 +83,7 @@ final class Dispatch {
         if (name.equals("help")) {
             others.removeIf(other -> other.equals("help") || HELP.contains(other));
             others.add("--help");
+            wholeHelp = true;
             return others.size() == 1 ? withoutCommand(others) : dispatch(others);
         }
         Commands.Entry entry = CommandTable.COMMANDS.find(name);
@@ -147,9 +149,9 @@ final class Dispatch {
     private int help(CommandLine line, boolean colored) {
         CliCommand command = line.getCommand();
         command.narrow(line.getCommandSpec());
-        StringWriter text = new StringWriter();
-        line.usage(new PrintWriter(text), colored ? Ansi.ON : Ansi.OFF);
-        print(HelpLines.restored(text.toString().stripTrailing()));
+        OneScreen help = new OneScreen(line, colored ? Ansi.ON : Ansi.OFF);
+        // The overview is the list of commands, of which none can be left out.
+        print(wholeHelp || command instanceof RootCommand ? help.whole() : help.shortened());
         return ExitCode.DONE;
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,12 +71,29 @@ class EveryCommandTest {
         Result help = Cli.run(command, "--help");
         assertThat(help.exitCode()).isZero();
         assertThat(help.err()).isEmpty();
-        assertThat(help.lines()).contains("Examples:", "Options:", "Exit codes:");
+        assertThat(help.lines()).contains("Examples:", "Options:");
         assertThat(help.lines()).anyMatch(line -> line.contains("starling " + command + " "));
         assertThat(help.out()).doesNotContain("${");
-        assertThat(Cli.run("help", command)).isEqualTo(help);
         assertThat(Cli.run("--help", command)).isEqualTo(help);
         assertThat(Cli.run(command, "-h")).isEqualTo(help);
+    }
+
+    @ParameterizedTest
+    @FieldSource("COMMANDS")
+    void help_is_one_screen_that_names_every_option_and_says_where_the_rest_is(String command) {
+        Result screen = Cli.run(command, "--help");
+        Result whole = Cli.run("help", command);
+        assertThat(screen.lines()).hasSizeLessThanOrEqualTo(OneScreen.LINES_MAX);
+        assertThat(whole.lines()).contains("Examples:", "Options:", "Exit codes:");
+        assertThat(screen.out())
+                .contains(Pattern.compile("(?m)^  (?:-.,|   ) (--[a-z-]+)")
+                        .matcher(whole.out())
+                        .results()
+                        .map(option -> option.group(1))
+                        .toList());
+        if (!screen.equals(whole)) {
+            assertThat(screen.lines().getLast()).endsWith("starling help " + command);
+        }
     }
 
     @ParameterizedTest
@@ -119,7 +137,7 @@ class EveryCommandTest {
         for (int columns = 60; columns <= 100; columns += 5) {
             String help = new Cli()
                     .variable("COLUMNS", String.valueOf(columns))
-                    .call("host", "--help")
+                    .call("help", "host")
                     .out();
             assertThat(help)
                     .contains("/ip4/127.0.0.1/tcp/0", "/ip4/0.0.0.0/tcp/0", "\"open|closed|refused\"", "/echo/1.0.0:")

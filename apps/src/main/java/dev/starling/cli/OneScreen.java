@@ -1,0 +1,108 @@
+package dev.starling.cli;
+
+import dev.starling.cli.frame.HelpLines;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IHelpSectionRenderer;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/**
+ * The help of a command, shortened until it fits a screen: first by the exit codes, then by later paragraphs and examples,
+ * then by the descriptions of the last options. Its last lines name these options, and the command that tells all.
+ */
+final class OneScreen {
+    static final int LINES_MAX = 45;
+
+    private static final int EXAMPLES_MAX = 4;
+    /** So many keep their descriptions on the narrowest terminal, too. */
+    private static final int OPTIONS_MIN = 3;
+
+    private final CommandLine line;
+    private final Ansi ansi;
+    private final UsageMessageSpec usage;
+    private final List<OptionSpec> options;
+    private int described;
+
+    /** Changes the model, which is of no other use afterwards. */
+    OneScreen(CommandLine line, Ansi ansi) {
+        this.line = line;
+        this.ansi = ansi;
+        usage = line.getCommandSpec().usageMessage();
+        options = line.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .sorted(Comparator.comparingInt(OptionSpec::order))
+                .toList();
+        described = options.size();
+    }
+
+    /** All that there is to say, however long. */
+    String whole() {
+        StringWriter text = new StringWriter();
+        line.usage(new PrintWriter(text), ansi);
+        return HelpLines.restored(text.toString().stripTrailing());
+    }
+
+    String shortened() {
+        String text = whole();
+        if (fits(text)) {
+            return text;
+        }
+        Map<String, IHelpSectionRenderer> sections = line.getHelpSectionMap();
+        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, this::optionList);
+        sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST_HEADING, help -> System.lineSeparator());
+        sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST, this::whereTheRestIs);
+        text = whole();
+        if (fits(text)) {
+            return text;
+        }
+        usage.footer(Arrays.stream(usage.footer()).limit(EXAMPLES_MAX).toArray(String[]::new));
+        usage.description(Arrays.stream(usage.description())
+                .takeWhile(paragraph -> !paragraph.isEmpty())
+                .toArray(String[]::new));
+        for (text = whole(); !fits(text) && described > OPTIONS_MIN; text = whole()) {
+            described--;
+        }
+        return text;
+    }
+
+    private static boolean fits(String text) {
+        return text.lines().count() <= LINES_MAX;
+    }
+
+    private String optionList(Help help) {
+        return help.optionListExcludingGroups(options.subList(0, described));
+    }
+
+    private String whereTheRestIs(Help help) {
+        String further =
+                options.stream().skip(described).map(OptionSpec::longestName).collect(Collectors.joining(" "));
+        String command = line.getCommandName().substring(CommandModel.PROGRAM.length());
+        return (further.isEmpty() ? "" : folded("Further options: " + further))
+                + folded("All of it, with exit codes: " + CommandModel.PROGRAM + " help" + command);
+    }
+
+    /** Breaks lines at spaces only, so that options stay whole. */
+    private String folded(String words) {
+        StringBuilder text = new StringBuilder();
+        int column = 0;
+        for (String word : words.split(" ")) {
+            if (column > 0 && column + 1 + word.length() >= usage.width()) {
+                text.append(System.lineSeparator()).append(' ');
+                column = 1;
+            }
+            String next = column == 0 ? word : " " + word;
+            text.append(next);
+            column += next.length();
+        }
+        return text.append(System.lineSeparator()).toString();
+    }
+}
