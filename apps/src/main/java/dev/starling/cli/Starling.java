@@ -24,6 +24,9 @@ public final class Starling {
             Training.run();
             System.exit(ExitCode.DONE);
         }
+        if (Boolean.getBoolean("starling.bulk")) {
+            CipherWarmUp.begin();
+        }
         if (hasLostCharacters(args)) {
             System.err.println(
                     "starling: an argument has characters that this locale (" + System.getProperty("sun.jnu.encoding")

@@ -22,6 +22,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "plays several commands at once for the launcher, in place of several processes"),
             new Exemption(
+                    "cli.CipherWarmUp",
+                    Forbidden.EXECUTORS,
+                    "seals zeros for the JVM's compiler before there is a world; nobody waits for it"),
+            new Exemption(
                     "cli.peer.StreamWire",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /** A conversation with a WebSocket server by the JDK's client, which knows TLS, proxies and names. */
 public final class TextClient implements TextLink {
@@ -25,6 +28,9 @@ public final class TextClient implements TextLink {
             CompletableFuture.delayedExecutor(ASKS_EVERY.toMillis(), TimeUnit.MILLISECONDS);
 
     private final Handler handler;
+    /** Ends with the conversation: the JVM's exit would wait 300 ms for its thread. */
+    private final HttpClient client;
+
     private final StringBuilder message = new StringBuilder();
     private final AtomicBoolean over = new AtomicBoolean();
     private final CompletableFuture<WebSocket> socket;
@@ -35,7 +41,8 @@ public final class TextClient implements TextLink {
 
     private TextClient(URI server, Handler handler) {
         this.handler = handler;
-        socket = client().newWebSocketBuilder().connectTimeout(CONNECTED_WITHIN).buildAsync(server, new Ears());
+        client = clientFor(server);
+        socket = client.newWebSocketBuilder().connectTimeout(CONNECTED_WITHIN).buildAsync(server, new Ears());
         last = socket;
         socket.whenComplete((opened, failed) -> {
             if (failed != null) {
@@ -58,13 +65,17 @@ public final class TextClient implements TextLink {
         return new TextClient(server, handler);
     }
 
-    private static final class Shared {
-        static final HttpClient CLIENT =
-                HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN).build();
-    }
-
-    private static HttpClient client() {
-        return Shared.CLIENT;
+    private static HttpClient clientFor(URI server) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN);
+        if (server.getScheme().equalsIgnoreCase("ws")) {
+            try {
+                // Never used; the default one would read all certificates that the JDK trusts.
+                builder.sslContext(SSLContext.getInstance("TLS")).sslParameters(new SSLParameters());
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every JDK has TLS", e);
+            }
+        }
+        return builder.build();
     }
 
     private static String text(Throwable failed) {
@@ -79,6 +90,7 @@ public final class TextClient implements TextLink {
     private void end(String reason) {
         if (over.compareAndSet(false, true)) {
             handler.closed(reason);
+            client.shutdownNow();
         }
     }
 
@@ -94,11 +106,8 @@ public final class TextClient implements TextLink {
     @Override
     public synchronized void close() {
         if (over.compareAndSet(false, true)) {
-            last.whenComplete((open, failed) -> {
-                if (open != null) {
-                    open.sendClose(WebSocket.NORMAL_CLOSURE, "").whenComplete((closed, gone) -> open.abort());
-                }
-            });
+            last.thenCompose(open -> open.sendClose(WebSocket.NORMAL_CLOSURE, ""))
+                    .whenComplete((closed, gone) -> client.shutdownNow());
         }
     }
 

@@ -1,0 +1,35 @@
+package dev.starling.cli;
+
+import dev.starling.identity.AesGcm;
+
+/**
+ * Has AES-GCM compiled while a command that is about to move many bytes still looks for the other side. The JVM uses the
+ * processor's AES only from code that it has optimised; until then a megabyte takes as long as a hundred afterwards.
+ */
+final class CipherWarmUp {
+    /** The compiler counts calls, not bytes. The launcher has lowered how many it waits for. */
+    private static final int MESSAGES = 1000;
+
+    /** Long enough to take the branches that a full record takes, which ends one byte behind a block. */
+    private static final int MESSAGE_BYTES = 513;
+
+    private CipherWarmUp() {}
+
+    static void begin() {
+        Thread.ofPlatform().daemon().name("cipher warm-up").start(CipherWarmUp::run);
+    }
+
+    private static void run() {
+        byte[] key = new byte[AesGcm.KEY_BYTES];
+        byte[] iv = new byte[AesGcm.IV_BYTES];
+        AesGcm sealing = new AesGcm(key, iv);
+        AesGcm opening = new AesGcm(key, iv);
+        byte[] header = new byte[5];
+        byte[] sealed = new byte[MESSAGE_BYTES + AesGcm.TAG_BYTES];
+        byte[] opened = new byte[sealed.length];
+        for (int i = 0; i < MESSAGES; i++) {
+            sealing.seal(i, header, 0, header.length, sealed, 0, MESSAGE_BYTES, sealed, 0);
+            opening.open(i, header, 0, header.length, sealed, 0, sealed.length, opened, 0);
+        }
+    }
+}
