@@ -36,6 +36,15 @@ def with_member():
         member.wait()
 
 
+def apart():
+    """The whole sweep on each core at once, by processes that know nothing of each other: what the machine gives."""
+    began = time.monotonic()
+    both = [subprocess.Popen(on(core, *command), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for core in cores]
+    if any([one.wait() for one in both]):
+        sys.exit('the sweep has failed')
+    return (time.monotonic() - began) / 2
+
+
 ratios = []
 for pair in range(pairs):
     marks = [cpu()]
@@ -48,7 +57,8 @@ for pair in range(pairs):
         sys.exit(1)
     ratios.append(alone / both)
     print(f'one member {alone:.1f} s, two {both:.1f} s: {ratios[-1]:.2f} times as fast'
-          f' (CPU-seconds {marks[1] - marks[0]:.1f} and {marks[2] - marks[1]:.1f}, load {os.getloadavg()[0]:.1f})', flush=True)
+          f' (CPU-seconds {marks[1] - marks[0]:.1f} and {marks[2] - marks[1]:.1f}, load {os.getloadavg()[0]:.1f});'
+          f' two processes apart {alone / apart():.2f} times', flush=True)
 median = statistics.median(ratios)
 print(f'{" ".join(command)}: {median:.2f} times as fast on two members ({min(ratios):.2f} to {max(ratios):.2f}), wanted {WANTED}')
 sys.exit(median < WANTED)

@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Sweep;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,12 +16,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Gives runs to one member. Its first outcome is compared with our own, so that a machine that computes something else is found. */
 final class MemberHand implements Crew.Hand {
     private static final long HELLO_SECONDS = 20;
+    /** A question and its answer take a millisecond of CPU, so short runs are asked for together: as many as take this long. */
+    private static final long ANSWER_NS = 1_000_000_000;
+
+    private static final int RUNS_AT_ONCE_MAX = 256;
+
+    /** How many runs of an experiment that was, the last time. */
+    private record Pace(List<String> words, int runs) {}
 
     private final HazelcastInstance client;
     private final Member member;
     private final String address;
     private final AtomicBoolean left = new AtomicBoolean();
     private boolean compared;
+    private volatile Pace pace = new Pace(List.of(), 1);
 
     MemberHand(HazelcastInstance client, Member member) {
         this.client = client;
@@ -56,9 +65,21 @@ final class MemberHand implements Crew.Hand {
 
     @Override
     public Outcome run(Sweep sweep, long seed) throws Crew.Left {
-        Outcome outcome;
+        return runAll(sweep, new long[] {seed}).getFirst();
+    }
+
+    @Override
+    public int appetite(Sweep sweep) {
+        Pace last = pace;
+        return last.words.equals(sweep.words()) ? last.runs : 1;
+    }
+
+    @Override
+    public List<Outcome> runAll(Sweep sweep, long[] seeds) throws Crew.Left {
+        long beganNs = System.nanoTime();
+        List<Outcome> outcomes;
         try {
-            outcome = Reply.read(ask(new RunTask(sweep.words(), seed)).get());
+            outcomes = Reply.read(ask(new RunTask(sweep.words(), seeds)).get(), seeds.length);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Crew.Left("interrupted");
@@ -67,8 +88,10 @@ final class MemberHand implements Crew.Hand {
         } catch (Crew.Left e) {
             throw new Crew.Left("the member at " + address + " " + e.getMessage());
         }
-        compare(sweep, seed, outcome);
-        return outcome;
+        long eachNs = Math.max(1, (System.nanoTime() - beganNs) / seeds.length);
+        pace = new Pace(sweep.words(), Math.clamp(ANSWER_NS / eachNs, 1, RUNS_AT_ONCE_MAX));
+        compare(sweep, seeds[0], outcomes.getFirst());
+        return outcomes;
     }
 
     /** Nothing of it counts before the first comparison is over. */

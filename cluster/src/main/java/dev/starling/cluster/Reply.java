@@ -8,8 +8,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
-/** What a member answers to a run: an outcome with every bit of its numbers, or why there is none. */
+/** What a member answers to runs: outcomes with every bit of their numbers, or why there are none. */
 final class Reply {
     private Reply() {}
 
@@ -17,20 +19,26 @@ final class Reply {
         void to(DataOutputStream out) throws IOException;
     }
 
-    static byte[] of(Outcome outcome) {
+    static byte[] of(List<Outcome> outcomes) {
         return bytes(out -> {
             out.writeBoolean(true);
-            out.writeLong(outcome.seed());
-            out.writeInt(outcome.values().size());
-            for (Outcome.Value value : outcome.values()) {
-                out.writeUTF(value.name());
-                out.writeBoolean(value.row());
-                out.writeInt(value.numbers().length);
-                for (double number : value.numbers()) {
-                    out.writeDouble(number);
-                }
+            for (Outcome outcome : outcomes) {
+                write(outcome, out);
             }
         });
+    }
+
+    private static void write(Outcome outcome, DataOutputStream out) throws IOException {
+        out.writeLong(outcome.seed());
+        out.writeInt(outcome.values().size());
+        for (Outcome.Value value : outcome.values()) {
+            out.writeUTF(value.name());
+            out.writeBoolean(value.row());
+            out.writeInt(value.numbers().length);
+            for (double number : value.numbers()) {
+                out.writeDouble(number);
+            }
+        }
     }
 
     static byte[] of(Throwable failure) {
@@ -50,30 +58,38 @@ final class Reply {
         return bytes.toByteArray();
     }
 
-    /** The outcome; a member that has none leaves. */
-    static Outcome read(byte[] reply) throws Crew.Left {
+    /** So many outcomes; a member that has none leaves. */
+    static List<Outcome> read(byte[] reply, int count) throws Crew.Left {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply));
         try {
             if (!in.readBoolean()) {
                 throw new Crew.Left("could not do a run: " + in.readUTF());
             }
-            Outcome outcome = new Outcome(in.readLong());
-            for (int left = in.readInt(); left > 0; left--) {
-                String name = in.readUTF();
-                boolean row = in.readBoolean();
-                double[] numbers = new double[in.readInt()];
-                for (int i = 0; i < numbers.length; i++) {
-                    numbers[i] = in.readDouble();
-                }
-                if (row) {
-                    outcome.with(name, numbers);
-                } else {
-                    outcome.with(name, numbers[0]);
-                }
+            List<Outcome> outcomes = new ArrayList<>();
+            while (outcomes.size() < count) {
+                outcomes.add(outcome(in));
             }
-            return outcome;
+            return outcomes;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Outcome outcome(DataInputStream in) throws IOException {
+        Outcome outcome = new Outcome(in.readLong());
+        for (int left = in.readInt(); left > 0; left--) {
+            String name = in.readUTF();
+            boolean row = in.readBoolean();
+            double[] numbers = new double[in.readInt()];
+            for (int i = 0; i < numbers.length; i++) {
+                numbers[i] = in.readDouble();
+            }
+            if (row) {
+                outcome.with(name, numbers);
+            } else {
+                outcome.with(name, numbers[0]);
+            }
+        }
+        return outcome;
     }
 }

@@ -5,24 +5,26 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import dev.starling.testbed.lab.Experiment;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** One run, as words and a seed. The answer is a {@link Reply}. */
+/** Runs of one experiment, as words and seeds. The answer is a {@link Reply}. */
 final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, HazelcastInstanceAware {
     private List<String> words = List.of();
-    private long seed;
+    private long[] seeds = {};
     private @Nullable HazelcastInstance member;
 
     /** To be read into. */
     RunTask() {}
 
-    RunTask(List<String> words, long seed) {
+    RunTask(List<String> words, long[] seeds) {
         this.words = words;
-        this.seed = seed;
+        this.seeds = seeds;
     }
 
     @Override
@@ -30,12 +32,13 @@ final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, Haz
         member = instance;
     }
 
-    /** Also an error, such as too little memory, is an answer: others may do this run. */
+    /** Also an error, such as too little memory, is an answer: others may do these runs. */
     @Override
     public byte[] call() {
         try {
             Lender lender = Lender.of(Objects.requireNonNull(member));
-            return Reply.of(lender.experiments().apply(words).run(seed));
+            Experiment experiment = lender.experiments().apply(words);
+            return Reply.of(Arrays.stream(seeds).mapToObj(experiment::run).toList());
         } catch (RuntimeException | Error e) {
             return Reply.of(e);
         }
@@ -54,12 +57,12 @@ final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, Haz
     @Override
     public void writeData(ObjectDataOutput out) throws IOException {
         out.writeStringArray(words.toArray(String[]::new));
-        out.writeLong(seed);
+        out.writeLongArray(seeds);
     }
 
     @Override
     public void readData(ObjectDataInput in) throws IOException {
         words = List.of(Objects.requireNonNull(in.readStringArray()));
-        seed = in.readLong();
+        seeds = Objects.requireNonNull(in.readLongArray());
     }
 }

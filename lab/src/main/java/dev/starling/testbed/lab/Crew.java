@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * its seed, what a hand did not finish is done by another, and all come out in the order in which they were asked for.
  */
 public final class Crew implements AutoCloseable {
-    /** Does runs somewhere else, one at a time. */
+    /** Does runs somewhere else, one after another. */
     public interface Hand {
         /**
          * Does one.
@@ -22,6 +22,20 @@ public final class Crew implements AutoCloseable {
          * @throws Refused when the whole work is to end
          */
         Outcome run(Sweep sweep, long seed) throws Left;
+
+        /** How many runs it wants next, from 1 on: several where asking costs much beside one. */
+        default int appetite(Sweep sweep) {
+            return 1;
+        }
+
+        /** Does several, as {@link #run} does one; the outcomes in the order of the seeds. */
+        default List<Outcome> runAll(Sweep sweep, long[] seeds) throws Left {
+            List<Outcome> outcomes = new ArrayList<>();
+            for (long seed : seeds) {
+                outcomes.add(run(sweep, seed));
+            }
+            return outcomes;
+        }
     }
 
     /** A hand that does no more runs. */
@@ -46,6 +60,9 @@ public final class Crew implements AutoCloseable {
 
     /** One run: waiting, or with somebody. */
     private record Run(Batch batch, int index) {}
+
+    /** One hand gets at most one in so many of the runs that wait. */
+    private static final int SHARE_OF_WAITING = 8;
 
     /** Nobody has begun these. */
     private final Deque<Run> waiting = new ArrayDeque<>();
@@ -108,14 +125,31 @@ public final class Crew implements AutoCloseable {
     private void work(Hand hand) throws Left {
         for (Run run = take(false); run != null; run = take(false)) {
             Batch batch = run.batch;
+            List<Run> runs = lendMore(run, hand.appetite(batch.sweep));
             try {
-                batch.done(run.index, hand.run(batch.sweep, batch.seeds[run.index]));
+                long[] seeds =
+                        runs.stream().mapToLong(one -> batch.seeds[one.index]).toArray();
+                List<Outcome> outcomes = hand.runAll(batch.sweep, seeds);
+                for (int i = 0; i < seeds.length; i++) {
+                    batch.done(runs.get(i).index, outcomes.get(i));
+                }
             } catch (RuntimeException | Error e) {
                 batch.fail(e);
             } finally {
-                takeBack(run);
+                runs.reversed().forEach(this::takeBack);
             }
         }
+    }
+
+    /** A run that is lent, and those of its batch that wait behind it; fewer towards the end, so that all end together. */
+    private synchronized List<Run> lendMore(Run first, int wanted) {
+        List<Run> runs = new ArrayList<>(List.of(first));
+        int most = Math.min(wanted, waiting.size() / SHARE_OF_WAITING);
+        while (runs.size() < most && waiting.element().batch == first.batch) {
+            runs.add(waiting.remove());
+            lent.add(runs.getLast());
+        }
+        return runs;
     }
 
     /** The next run; null when the crew is dismissed. Threads that have nothing else do again what hands elsewhere are slow with. */

@@ -60,6 +60,52 @@ class CrewTest {
         assertThat(left).isEmpty();
     }
 
+    /** Wants ten runs at a time, and leaves at its {@code last} helping. */
+    private static Crew.Hand hungry(List<Integer> helpings, int last) {
+        return new Crew.Hand() {
+            @Override
+            public Outcome run(Sweep sweep, long seed) {
+                return square(seed);
+            }
+
+            @Override
+            public int appetite(Sweep sweep) {
+                return 10;
+            }
+
+            @Override
+            public List<Outcome> runAll(Sweep sweep, long[] seeds) throws Crew.Left {
+                helpings.add(seeds.length);
+                if (helpings.size() == last) {
+                    throw new Crew.Left("full");
+                }
+                return Crew.Hand.super.runAll(sweep, seeds);
+            }
+        };
+    }
+
+    @Test
+    void a_hand_gets_as_many_runs_as_it_wants_and_single_ones_towards_the_end() {
+        List<Integer> helpings = new ArrayList<>();
+        try (Crew crew = new Crew(0)) {
+            crew.hire("hungry", hungry(helpings, RUNS + 1), left::add);
+            comesOut(crew.ask(SQUARES));
+        }
+        assertThat(helpings).startsWith(10, 10).endsWith(1, 1);
+        assertThat(helpings.stream().mapToInt(Integer::intValue).sum()).isEqualTo(RUNS);
+    }
+
+    @Test
+    void all_runs_of_a_hand_that_leaves_with_several_are_done_by_another() throws Exception {
+        try (Crew crew = new Crew(0)) {
+            crew.hire("hungry", hungry(new ArrayList<>(), 2), left::add);
+            Crew.Batch batch = crew.ask(SQUARES);
+            assertThat(left.poll(30, TimeUnit.SECONDS)).isEqualTo("full");
+            crew.hire("other", (sweep, seed) -> square(seed), left::add);
+            comesOut(batch);
+        }
+    }
+
     @Test
     void the_run_of_a_hand_that_leaves_is_done_by_another() throws Exception {
         AtomicInteger done = new AtomicInteger();
