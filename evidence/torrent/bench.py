@@ -5,7 +5,8 @@ STARLING = os.environ['STARLING']
 MIB = int(sys.argv[1]) if len(sys.argv) > 1 else 1024
 REPETITIONS = int(sys.argv[2]) if len(sys.argv) > 2 else 3
 # By uTP libtorrent is slow.
-UTP_MIB = min(MIB, 64)
+UTP_MIB = min(MIB, 256)
+NO_TCP = 'table ip bench { chain out { type filter hook output priority 0; tcp dport 50000 reject with tcp reset; }; }'
 PATIENCE = 120
 folder = tempfile.mkdtemp(dir='/dev/shm')
 source = f'{folder}/file'
@@ -84,29 +85,45 @@ def row(name, mib, runs):
         return f'{statistics.median(all):.{digits}f} ({min(all):.{digits}f}–{max(all):.{digits}f})'
     speeds, cpu, memory = ([mib * 1.048576 / took for took, _, _ in runs], [c for _, c, _ in runs], [m for _, _, m in runs])
     print(f'{name:36}{text(speeds, 0):>18}{text(cpu, 1):>22}{text(memory, 0):>20}', flush=True)
+    return speeds, memory
+
+
+def aim(what, measured, wanted):
+    print(f'{"met" if measured >= wanted else "NOT met":9}{what}: {measured:.2f}, wanted {wanted}')
+    return measured >= wanted
 
 
 try:
     make(MIB)
     print(f'{MIB} MiB, {REPETITIONS} repetitions, load {os.getloadavg()[0]:.1f}; median (least–most)')
     print(f'{"":36}{"MB/s":>18}{"CPU of the peer, s":>22}{"its memory, MiB":>20}')
+    measured = {}
     for seeds in 1, 4:
         results = {libtorrent: [], starling: []}
         for _ in range(REPETITIONS):
             for program in results:
                 results[program].append(run(program, seeds))
         for program, runs in results.items():
-            row(f'{program.__name__}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
-    # Starling speaks uTP with those who let no connection in, so one end is always libtorrent.
+            measured[program, seeds] = row(f'{program.__name__}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
+    # Starling speaks uTP with those who let no connection in.
+    subprocess.run(['nft', NO_TCP], check=True)
     make(UTP_MIB)
-    pairs = {pair: [] for pair in [(libtorrent, libtorrent), (starling, libtorrent), (libtorrent, starling)]}
+    pairs = {pair: [] for pair in [(libtorrent, libtorrent), (starling, libtorrent), (libtorrent, starling), (starling, starling)]}
     for (giving, fetching), runs in pairs.items():
         name = f'uTP, {giving.__name__} to {fetching.__name__}'
         try:
             for _ in range(REPETITIONS):
                 runs.append(run(giving, 1, fetching, 'utp'))
-            row(name, UTP_MIB, runs)
+            measured[giving, fetching] = row(name, UTP_MIB, runs)
         except TimeoutError as slow:
             print(f'{name:36}{slow}', flush=True)
 finally:
     shutil.rmtree(folder)
+
+one, four = (statistics.median(measured[starling, seeds][0]) for seeds in (1, 4))
+by_utp = statistics.median(measured.get((starling, starling), [[0]])[0])
+sys.exit(not all([
+    aim("one seed, over libtorrent's best run", one / max(measured[libtorrent, 1][0]), 1.1),
+    aim('four seeds, over one', four / one, 0.9),
+    aim('256 MB, over the most memory', 256e6 / (max(measured[starling, 1][1] + measured[starling, 4][1]) * 2 ** 20), 1),
+    aim('MB/s by uTP, Starling to Starling', by_utp, 57)]))

@@ -18,6 +18,7 @@ import dev.starling.programs.MachineRun;
 import dev.starling.transfer.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -342,24 +343,36 @@ public final class Torrent implements AutoCloseable {
         }
 
         private void work() {
-            while (true) {
-                WireMessage.Block next;
-                synchronized (blocks) {
-                    next = blocks.poll();
-                    if (next == null) {
-                        working = false;
-                        return;
-                    }
-                }
+            for (List<WireMessage.Block> next = take(); !next.isEmpty(); next = take()) {
+                int bytes = next.getLast().begin() + next.getLast().length() - next.getFirst().begin();
                 TorrentDisk files = disk;
                 PeerLink to = links.get(peer);
-                byte[] data = files == null || to == null ? null : files.data(next);
+                byte[] data = files == null || to == null ? null : files.data(next, bytes);
                 if (data != null && to != null) {
-                    to.send(data, next.length());
+                    to.send(data, bytes);
                 } else {
-                    run.give(new TorrentInput.Served(peer, next.length()));
+                    run.give(new TorrentInput.Served(peer, bytes));
                 }
             }
+        }
+
+        /** The next block and those that go on from it; none where the work is done. */
+        private List<WireMessage.Block> take() {
+            List<WireMessage.Block> taken = new ArrayList<>();
+            synchronized (blocks) {
+                while (!blocks.isEmpty() && (taken.isEmpty() || goesOn(taken, blocks.element()))) {
+                    taken.add(blocks.remove());
+                }
+                working = !taken.isEmpty();
+            }
+            return taken;
+        }
+
+        private static boolean goesOn(List<WireMessage.Block> taken, WireMessage.Block next) {
+            WireMessage.Block last = taken.getLast();
+            return next.piece() == last.piece()
+                    && next.begin() == last.begin() + last.length()
+                    && next.begin() + next.length() - taken.getFirst().begin() <= TorrentDisk.TOGETHER_BYTES;
         }
     }
 

@@ -26,6 +26,8 @@ final class TorrentDisk implements AutoCloseable {
 
     private static final long CAUGHT_UP_BYTES = 8 << 20;
     private static final int READ_BYTES = 1 << 20;
+    /** Blocks that follow each other go to the files and come from them together, up to so many bytes. */
+    static final int TOGETHER_BYTES = 256 << 10;
 
     /** Told on the handler's thread. */
     interface Watch {
@@ -49,6 +51,12 @@ final class TorrentDisk implements AutoCloseable {
 
     /** Hashes of pieces whose blocks came one after the other so far. */
     private final Map<Integer, Chain> chains = new HashMap<>();
+
+    /** Blocks that follow each other in the row and are not written yet; null until the first one comes. */
+    private byte @Nullable [] gathered;
+
+    private long gatheredAt;
+    private int gatheredBytes;
 
     private static final class Chain {
         final PieceHash hash;
@@ -132,16 +140,36 @@ final class TorrentDisk implements AutoCloseable {
                 () -> {
                     try {
                         hash(data);
-                        long position = (long) data.piece() * torrent.pieceBytes() + data.begin();
-                        row.of(
-                                position,
-                                data.length(),
-                                (at, offset, length) -> files.write(at, data.bytes(), data.offset() + offset, length));
+                        gather(data);
                     } finally {
                         done(data.length());
                     }
                 },
                 data.length());
+    }
+
+    private void gather(WireMessage.Data data) {
+        long position = (long) data.piece() * torrent.pieceBytes() + data.begin();
+        if (position != gatheredAt + gatheredBytes || gatheredBytes + data.length() > TOGETHER_BYTES) {
+            writeGathered();
+            gatheredAt = position;
+        }
+        if (gathered == null) {
+            gathered = new byte[TOGETHER_BYTES];
+        }
+        System.arraycopy(data.bytes(), data.offset(), gathered, gatheredBytes, data.length());
+        gatheredBytes += data.length();
+    }
+
+    private void writeGathered() {
+        byte[] blocks = gathered;
+        long position = gatheredAt;
+        int bytes = gatheredBytes;
+        gatheredAt += bytes;
+        gatheredBytes = 0;
+        if (blocks != null) {
+            row.of(position, bytes, (at, offset, length) -> files.write(at, blocks, offset, length));
+        }
     }
 
     private void hash(WireMessage.Data data) {
@@ -157,6 +185,7 @@ final class TorrentDisk implements AutoCloseable {
     void check(int piece) {
         later(
                 () -> {
+                    writeGathered();
                     Chain chain = chains.remove(piece);
                     boolean right = (chain != null && chain.next == torrent.bytesOf(piece))
                             ? torrent.isPiece(piece, chain.hash.end().shared())
@@ -204,21 +233,36 @@ final class TorrentDisk implements AutoCloseable {
         row.of(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
     }
 
-    /** The message that gives a block; null where it cannot be read. */
-    byte @Nullable [] data(WireMessage.Block block) {
-        byte[] all = new byte[WireCodec.DATA_HEAD_BYTES + block.length()];
-        WireCodec.head(all, block.piece(), block.begin());
+    /**
+     * The messages that give blocks, one behind the other; null where they cannot be read.
+     *
+     * @param blocks of one piece, each beginning where the one before ends
+     * @param bytes of all of them
+     */
+    byte @Nullable [] data(List<WireMessage.Block> blocks, int bytes) {
+        int from = blocks.size() * WireCodec.DATA_HEAD_BYTES;
+        byte[] all = new byte[from + bytes];
+        WireMessage.Block first = blocks.getFirst();
         try {
-            read(
-                    (long) block.piece() * torrent.pieceBytes() + block.begin(),
-                    all,
-                    WireCodec.DATA_HEAD_BYTES,
-                    block.length());
-            return all;
+            // Padding stays the zeros that a new array has.
+            row.of(
+                    (long) first.piece() * torrent.pieceBytes() + first.begin(),
+                    bytes,
+                    (at, offset, count) -> files.read(at, all, all.length - bytes + offset, count));
         } catch (PeerException e) {
             watch.broken(e);
             return null;
         }
+        // Read to the array's end, each block moves forward behind its head.
+        int to = 0;
+        for (WireMessage.Block block : blocks) {
+            WireCodec.head(all, to, block);
+            to += WireCodec.DATA_HEAD_BYTES;
+            System.arraycopy(all, from, all, to, block.length());
+            from += block.length();
+            to += block.length();
+        }
+        return all;
     }
 
     /** After all that was written before: the files take their names. */

@@ -1,9 +1,8 @@
 package dev.starling.programs.bittorrent;
 
 import dev.starling.bittorrent.Metainfo;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.TreeMap;
 
 /** Where the bytes of a torrent are in its files: the same, but for padding, which is in no file. */
 final class TorrentRow {
@@ -12,41 +11,34 @@ final class TorrentRow {
         void part(long position, int offset, int length);
     }
 
-    private record Padding(long begin, long end) {}
+    /** @param before the bytes of all paddings before it */
+    private record Padding(long begin, long end, long before) {}
 
-    private final List<Padding> paddings = new ArrayList<>();
+    /** By their ends; the last one is empty, and stands behind everything. */
+    private final TreeMap<Long, Padding> paddings = new TreeMap<>();
 
     TorrentRow(Metainfo torrent) {
         long at = 0;
+        long before = 0;
         for (Metainfo.File file : torrent.files()) {
             if (file.padding() && file.bytes() > 0) {
-                paddings.add(new Padding(at, at + file.bytes()));
+                paddings.put(at + file.bytes(), new Padding(at, at + file.bytes(), before));
+                before += file.bytes();
             }
             at += file.bytes();
         }
+        paddings.put(Long.MAX_VALUE, new Padding(Long.MAX_VALUE, Long.MAX_VALUE, before));
     }
 
     /** Calls for each stretch that is in files; {@code offset} counts from {@code position}. */
     void of(long position, int length, Each each) {
-        long at = position;
         long end = position + length;
-        long before = 0;
-        for (Padding padding : paddings) {
-            if (padding.end <= at) {
-                before += padding.end - padding.begin;
-                continue;
+        for (long at = position; at < end; ) {
+            Padding next = paddings.higherEntry(at).getValue();
+            if (next.begin > at) {
+                each.part(at - next.before, (int) (at - position), (int) (Math.min(end, next.begin) - at));
             }
-            if (padding.begin >= end) {
-                break;
-            }
-            if (padding.begin > at) {
-                each.part(at - before, (int) (at - position), (int) (padding.begin - at));
-            }
-            before += padding.end - padding.begin;
-            at = Math.min(end, padding.end);
-        }
-        if (at < end) {
-            each.part(at - before, (int) (at - position), (int) (end - at));
+            at = next.end;
         }
     }
 

@@ -44,7 +44,7 @@ public final class WireCodec {
             case WireMessage.Reject m -> block(REJECT, m.block());
             case WireMessage.Data m -> {
                 byte[] all = new byte[DATA_HEAD_BYTES + m.length()];
-                head(all, m.piece(), m.begin());
+                head(all, 0, new WireMessage.Block(m.piece(), m.begin(), m.length()));
                 System.arraycopy(m.bytes(), m.offset(), all, DATA_HEAD_BYTES, m.length());
                 yield all;
             }
@@ -60,13 +60,13 @@ public final class WireCodec {
         };
     }
 
-    /** Writes what stands before a block whose contents are in the rest of these bytes. */
-    public static void head(byte[] all, int piece, int begin) {
-        ByteBuffer.wrap(all)
-                .putInt(all.length - INT)
+    /** Writes the {@link #DATA_HEAD_BYTES} that stand before the contents of a block. */
+    public static void head(byte[] into, int at, WireMessage.Block block) {
+        ByteBuffer.wrap(into, at, DATA_HEAD_BYTES)
+                .putInt(DATA_HEAD_BYTES - INT + block.length())
                 .put((byte) PIECE)
-                .putInt(piece)
-                .putInt(begin);
+                .putInt(block.piece())
+                .putInt(block.begin());
     }
 
     private static byte[] kind(int kind) {
