@@ -344,7 +344,9 @@ public final class Torrent implements AutoCloseable {
 
         private void work() {
             for (List<WireMessage.Block> next = take(); !next.isEmpty(); next = take()) {
-                int bytes = next.getLast().begin() + next.getLast().length() - next.getFirst().begin();
+                int bytes = next.getLast().begin()
+                        + next.getLast().length()
+                        - next.getFirst().begin();
                 TorrentDisk files = disk;
                 PeerLink to = links.get(peer);
                 byte[] data = files == null || to == null ? null : files.data(next, bytes);
