@@ -18,12 +18,14 @@ import dev.starling.programs.MachineRun;
 import dev.starling.transfer.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -62,6 +64,7 @@ public final class Torrent implements AutoCloseable {
     private final Map<PeerLink, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, Serving> servings = new ConcurrentHashMap<>();
     private final AtomicInteger nextNumber = new AtomicInteger();
+    private final AtomicBoolean opening = new AtomicBoolean();
     private final Pending<Metainfo> described;
     private final Pending<Integer> checked;
     private final Pending<String> complete;
@@ -136,8 +139,12 @@ public final class Torrent implements AutoCloseable {
 
     // ---- what it is told
 
-    /** What the torrent is. */
+    /** What the torrent is; its files are opened once, whoever else tells it. */
     void describe(Metainfo known) {
+        if (!opening.compareAndSet(false, true)) {
+            return;
+        }
+        run.give(new TorrentInput.Known(known));
         world.spawn("looks at " + known.name(), () -> {
             try {
                 open(known);
@@ -336,24 +343,38 @@ public final class Torrent implements AutoCloseable {
         }
 
         private void work() {
-            while (true) {
-                WireMessage.Block next;
-                synchronized (blocks) {
-                    next = blocks.poll();
-                    if (next == null) {
-                        working = false;
-                        return;
-                    }
-                }
+            for (List<WireMessage.Block> next = take(); !next.isEmpty(); next = take()) {
+                int bytes = next.getLast().begin()
+                        + next.getLast().length()
+                        - next.getFirst().begin();
                 TorrentDisk files = disk;
                 PeerLink to = links.get(peer);
-                byte[] data = files == null || to == null ? null : files.data(next);
+                byte[] data = files == null || to == null ? null : files.data(next, bytes);
                 if (data != null && to != null) {
-                    to.send(data, next.length());
+                    to.send(data, bytes);
                 } else {
-                    run.give(new TorrentInput.Served(peer, next.length()));
+                    run.give(new TorrentInput.Served(peer, bytes));
                 }
             }
+        }
+
+        /** The next block and those that go on from it; none where the work is done. */
+        private List<WireMessage.Block> take() {
+            List<WireMessage.Block> taken = new ArrayList<>();
+            synchronized (blocks) {
+                while (!blocks.isEmpty() && (taken.isEmpty() || goesOn(taken, blocks.element()))) {
+                    taken.add(blocks.remove());
+                }
+                working = !taken.isEmpty();
+            }
+            return taken;
+        }
+
+        private static boolean goesOn(List<WireMessage.Block> taken, WireMessage.Block next) {
+            WireMessage.Block last = taken.getLast();
+            return next.piece() == last.piece()
+                    && next.begin() == last.begin() + last.length()
+                    && next.begin() + next.length() - taken.getFirst().begin() <= TorrentDisk.TOGETHER_BYTES;
         }
     }
 
