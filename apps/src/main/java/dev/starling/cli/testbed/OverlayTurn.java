@@ -36,7 +36,7 @@ final class OverlayTurn {
             OverlayStage stage =
                     new OverlayStage("starling testbed run " + scenario.name(), live::ask, Optional.of(scenario));
             try (OverlayJob job = new OverlayJob(
-                    world, scenario.settings(scenario.simulated()), TestbedScenarios.watched(progress, stop), () -> {
+                    world, scenario.settings(scenario.simulated()), ScenarioTelling.watched(progress, stop), () -> {
                         stop.check();
                         live.keepPace();
                     })) {

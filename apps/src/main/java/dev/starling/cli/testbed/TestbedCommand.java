@@ -354,22 +354,11 @@ public final class TestbedCommand extends CliCommand {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
         page.watch(log);
         MainJob.Settings settings = file.settings();
-        Thread driver = Thread.currentThread();
         try (World world = open(console, file);
                 RecordingFile recording = RecordingFile.open(record);
                 JobTraces traces = tracing.open(shell(), world, file.seed());
                 MainJob job = MainJob.of(
-                        world,
-                        settings,
-                        (step, done, of) -> {
-                            // Steps of what was asked for come from other threads, which the stop does not concern.
-                            if (Thread.currentThread().equals(driver)) {
-                                stop.check();
-                            }
-                            progress.at(step, done, of);
-                        },
-                        traces,
-                        once ? Watch.NONE : log)) {
+                        world, settings, ScenarioTelling.watched(progress, stop), traces, once ? Watch.NONE : log)) {
             recording.line(Recording.head(file.simulated(), settings, file.links()));
             Duration began = world.elapsed();
             boolean started = job.start();
@@ -463,21 +452,16 @@ public final class TestbedCommand extends CliCommand {
 
     static void table(Console console, List<MainJob.Row> rows) {
         Output out = console.out();
+        // The ids of libp2p are longer than the others.
+        int idWidth = rows.stream().mapToInt(row -> row.id().length()).reduce(16, Math::max);
+        String form = "%4s  %-" + idWidth + "s  %-21s  %-20s %6s %9s %7s";
         out.line(console.paint()
                 .strong(String.format(
-                        Locale.ROOT,
-                        "%4s  %-16s  %-21s  %-20s %6s %9s %7s",
-                        "peer",
-                        "id",
-                        "address",
-                        "nat",
-                        "links",
-                        "received",
-                        "cached")));
+                        Locale.ROOT, form, "peer", "id", "address", "nat", "links", "received", "cached")));
         for (MainJob.Row row : rows) {
             out.line(String.format(
                     Locale.ROOT,
-                    "%4d  %-16s  %-21s  %-20s %6d %9d %7d",
+                    form,
                     row.number(),
                     row.id(),
                     row.address(),

@@ -5,15 +5,15 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Problems;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.testbed.ScenarioTelling.Ending;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.ControlAnswer;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.overlay.OverlayRound;
 import dev.starling.testbed.scenario.OverlayScenario;
+import dev.starling.testbed.scenario.OverlayScenarioRun;
 import dev.starling.testbed.scenario.Recording;
 import dev.starling.testbed.scenario.Replay;
 import dev.starling.testbed.scenario.Scenario;
@@ -26,9 +26,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** {@code starling testbed run}, {@code replay} and {@code scenarios}. */
@@ -49,26 +51,43 @@ final class TestbedScenarios {
 
     static int list(Console console) {
         for (String name : ScenarioLibrary.NAMES) {
-            Scenario scenario = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
+            Scenario each = ScenarioFile.parse(written(name));
+            new Listed(
+                            name,
+                            each.about(),
+                            each.simulated(),
+                            each.peers(),
+                            each.checks().keySet())
+                    .tell(console, "transport", each.transport().toString());
+        }
+        for (String name : ScenarioLibrary.OVERLAYS) {
+            OverlayScenario each = OverlayScenario.parse(written(name));
+            new Listed(
+                            name,
+                            each.about(),
+                            each.simulated(),
+                            each.peers(),
+                            each.checks().keySet())
+                    .tell(console, "overlay", each.overlay().toString());
+        }
+        return ExitCode.DONE;
+    }
+
+    private record Listed(String name, String about, boolean simulated, int peers, Set<String> checks) {
+        /** @param key of what its peers speak: a transport, or an overlay */
+        void tell(Console console, String key, String speaks) {
+            String world = simulated ? "simulated" : "any";
             console.result(
                     () -> JsonLine.event("scenario")
                             .with("name", name)
-                            .with("about", scenario.about())
-                            .with("world", scenario.simulated() ? "simulated" : "any")
-                            .with("transport", scenario.transport().toString())
-                            .with("peers", scenario.peers())
-                            .with("checks", scenario.checks().keySet()),
+                            .with("about", about)
+                            .with("world", world)
+                            .with(key, speaks)
+                            .with("peers", peers)
+                            .with("checks", checks),
                     () -> String.format(
-                            Locale.ROOT,
-                            "%-16s %-9s %-3s %3d peers  %s",
-                            name,
-                            scenario.simulated() ? "simulated" : "any",
-                            scenario.transport(),
-                            scenario.peers(),
-                            scenario.about()));
+                            Locale.ROOT, "%-19s %-9s %-9s %3d peers  %s", name, world, speaks, peers, about));
         }
-        OverlayScenarios.list(console);
-        return ExitCode.DONE;
     }
 
     int run(String name, @Nullable Long seed) {
@@ -77,11 +96,15 @@ final class TestbedScenarios {
             if (record != null) {
                 throw new CommandFailed("--record does not go with " + name + ", a scenario of an overlay");
             }
-            return new OverlayScenarios(shell, console, simulated).run(name, text, seed);
+            OverlayScenario written = read(name, text, OverlayScenario::parse);
+            return play(seed == null ? written : written.seed(seed));
         }
-        Scenario written = read(name, text);
+        Scenario written = read(name, text, ScenarioFile::parse);
         requireKept(name);
-        Scenario scenario = seed == null ? written : written.seed(seed);
+        return play(name, seed == null ? written : written.seed(seed));
+    }
+
+    private int play(String name, Scenario scenario) {
         boolean virtual = simulated || scenario.simulated();
         if (!virtual && scenario.peers() > TestbedCommand.PEERS_MAX) {
             throw new CommandFailed("the scenario " + name + " has " + scenario.peers()
@@ -92,26 +115,96 @@ final class TestbedScenarios {
                     TestbedCommand.sockets(scenario.transport(), scenario.peers(), scenario.topology()),
                     "the scenario " + name);
         }
-        Stop stop = new Stop();
-        shell.worlds().signalsTo(stop);
-        Progress progress = new Progress(shell, console.json());
-        try (World world =
-                        virtual ? ScenarioRun.world(scenario) : shell.worlds().open(console::note);
+        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+                World world = virtual ? ScenarioRun.world(scenario) : sockets();
                 RecordingFile recording = RecordingFile.open(record)) {
             recording.line(Recording.head(virtual, scenario.settings(virtual), scenario.links()));
-            AtomicInteger told = new AtomicInteger();
-            ScenarioRun.Result result =
-                    ScenarioRun.run(scenario, world, watched(progress, stop), stop::check, recording, step -> {
-                        Scenario.Event event = scenario.events().get(told.getAndIncrement());
-                        tell(progress, step, event);
-                    });
+            Iterator<Scenario.Event> events = scenario.events().iterator();
+            ScenarioRun.Result result = ScenarioRun.run(
+                    scenario,
+                    world,
+                    telling.watched(),
+                    telling::check,
+                    recording,
+                    step -> tell(telling, step, events.next()));
             recording.line(Recording.end(result.lasted(), result.traceHash()));
-            progress.clear();
-            result.verdicts().forEach((check, verdict) -> tell(console, check, verdict));
-            tell(result, world.name());
-            return result.held() ? ExitCode.DONE : ExitCode.FAILED;
-        } finally {
-            progress.clear();
+            MainJob.Summary summary = result.summary();
+            return telling.end(
+                    new Ending(
+                            scenario.name(),
+                            world.name(),
+                            scenario.seed(),
+                            result.held(),
+                            result.started(),
+                            result.verdicts()),
+                    json -> json.with("steps", result.steps().size())
+                            .with("checks", result.verdicts().size())
+                            .with("peers", summary.peers())
+                            .with("links", summary.links())
+                            .with("published", summary.published())
+                            .with("delivered", summary.delivered())
+                            .with("lastedMs", result.lasted().toMillis())
+                            .with("traceHash", result.traceHash()),
+                    String.format(Locale.ROOT, " after %.1f s", result.lasted().toMillis() / 1000.0));
+        }
+    }
+
+    private int play(OverlayScenario scenario) {
+        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+                World world = simulated || scenario.simulated() ? MainJob.simulatedWorld(scenario.seed()) : sockets()) {
+            if (!console.json()) {
+                telling.result(() -> JsonLine.event("head"), () -> OverlayLines.head(scenario.overlay()));
+            }
+            OverlayScenarioRun.Result result = OverlayScenarioRun.run(
+                    scenario, world, telling.watched(), telling::check, new Rounds(telling, scenario));
+            return telling.end(
+                    new Ending(
+                            scenario.name(),
+                            world.name(),
+                            scenario.seed(),
+                            result.held(),
+                            result.started(),
+                            result.verdicts()),
+                    json -> json.with("rounds", result.rounds().size())
+                            .with("checks", result.verdicts().size()),
+                    "");
+        }
+    }
+
+    private World sockets() {
+        return shell.worlds().open(console::note);
+    }
+
+    /** A line for each thing that happens to an overlay. */
+    private static final class Rounds implements OverlayScenarioRun.Listener {
+        private final ScenarioTelling telling;
+        private final OverlayScenario scenario;
+        /** What the round that follows is to show. */
+        private String seen = "";
+
+        Rounds(ScenarioTelling telling, OverlayScenario scenario) {
+            this.telling = telling;
+            this.scenario = scenario;
+        }
+
+        @Override
+        public void happened(OverlayScenario.Event event, String what) {
+            telling.caption(event.say());
+            telling.result(
+                    () -> JsonLine.event("happened")
+                            .with("do", event.line())
+                            .with("what", what)
+                            .with("say", event.say())
+                            .with("see", event.see()),
+                    () -> what);
+            seen = event.see();
+        }
+
+        @Override
+        public void round(OverlayRound round) {
+            telling.result(() -> OverlayLines.json(round), () -> OverlayLines.text(scenario.overlay(), round));
+            telling.caption(seen);
+            seen = "";
         }
     }
 
@@ -127,24 +220,13 @@ final class TestbedScenarios {
         }
     }
 
-    /** Steps of what was asked for come from other threads, which the stop does not concern. */
-    static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
-        Thread driver = Thread.currentThread();
-        return (step, done, of) -> {
-            if (Thread.currentThread().equals(driver)) {
-                stop.check();
-            }
-            progress.at(step, done, of);
-        };
-    }
-
     private static String written(String name) {
         return ScenarioLibrary.text(name).orElseGet(() -> scenario(name));
     }
 
-    private static Scenario read(String name, String text) {
+    private static <T> T read(String name, String text, Function<String, T> parser) {
         try {
-            return ScenarioFile.parse(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new CommandFailed("the scenario " + name + ": " + e.getMessage());
         }
@@ -175,10 +257,9 @@ final class TestbedScenarios {
         }
     }
 
-    private void tell(Progress progress, ScenarioRun.Step step, Scenario.Event event) {
-        progress.clear();
-        word(console, event.say());
-        console.result(
+    private void tell(ScenarioTelling telling, ScenarioRun.Step step, Scenario.Event event) {
+        telling.caption(event.say());
+        telling.result(
                 () -> JsonLine.event("step")
                         .with("atMs", step.at().toMillis())
                         .with("do", step.command())
@@ -194,60 +275,7 @@ final class TestbedScenarios {
                         step.command(),
                         step.answer().text(),
                         step.met() ? "" : console.paint().bad("  " + step.unmet())));
-        word(console, event.see());
-    }
-
-    /** What a lesson says, for people. */
-    static void word(Console console, String text) {
-        if (!console.json() && !text.isEmpty()) {
-            console.out().line("\n" + text);
-        }
-    }
-
-    static void tell(Console console, String name, Verdict verdict) {
-        console.result(
-                () -> JsonLine.event("check")
-                        .with("name", name)
-                        .with("held", verdict.held())
-                        .with("detail", verdict.detail()),
-                () -> String.format(
-                        Locale.ROOT,
-                        "%-10s  %-36s %s",
-                        verdict.held()
-                                ? console.paint().good("held")
-                                : console.paint().bad("broken"),
-                        name,
-                        verdict.detail()));
-    }
-
-    private void tell(ScenarioRun.Result result, String world) {
-        Scenario scenario = result.scenario();
-        MainJob.Summary summary = result.summary();
-        console.result(
-                () -> JsonLine.event("summary")
-                        .with("scenario", scenario.name())
-                        .with("world", world)
-                        .with("seed", scenario.seed())
-                        .with("held", result.held())
-                        .with("started", result.started())
-                        .with("steps", result.steps().size())
-                        .with("checks", result.verdicts().size())
-                        .with("peers", summary.peers())
-                        .with("links", summary.links())
-                        .with("published", summary.published())
-                        .with("delivered", summary.delivered())
-                        .with("lastedMs", result.lasted().toMillis())
-                        .with("traceHash", result.traceHash()),
-                () -> String.format(
-                        Locale.ROOT,
-                        "%s, %s world: %s after %.1f s%s",
-                        scenario.name(),
-                        world,
-                        result.held()
-                                ? console.paint().good("all held")
-                                : console.paint().bad("not all held"),
-                        result.lasted().toMillis() / 1000.0,
-                        result.started() ? "" : "; not all peers were ready and linked in time"));
+        telling.caption(event.see());
     }
 
     int replay(String name) {
@@ -266,29 +294,22 @@ final class TestbedScenarios {
             throw new CommandFailed(name + ": " + e.getMessage());
         }
         console.note(recording.toString());
-        Stop stop = new Stop();
-        shell.worlds().signalsTo(stop);
-        Progress progress = new Progress(shell, console.json());
-        try (World world = recording.simulated()
-                ? ScenarioRun.world(recording.seed(), recording.links())
-                : shell.worlds().open(console::note)) {
+        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+                World world =
+                        recording.simulated() ? ScenarioRun.world(recording.seed(), recording.links()) : sockets()) {
             Replay.Result result = Replay.run(
                     recording,
                     world,
                     new ObservationLog(1),
-                    watched(progress, stop),
-                    stop::check,
-                    (line, answer) -> tell(progress, line, answer));
-            progress.clear();
-            return tell(recording, result);
-        } finally {
-            progress.clear();
+                    telling.watched(),
+                    telling::check,
+                    (line, answer) -> tell(telling, line, answer));
+            return tell(telling, recording, result);
         }
     }
 
-    private void tell(Progress progress, String line, ControlAnswer answer) {
-        progress.clear();
-        console.result(
+    private static void tell(ScenarioTelling telling, String line, ControlAnswer answer) {
+        telling.result(
                 () -> JsonLine.event("step")
                         .with("do", line)
                         .with("ok", answer.ok())
@@ -297,9 +318,9 @@ final class TestbedScenarios {
     }
 
     /** A real run cannot be exact; a simulated one has to be, where the recording has its end. */
-    private int tell(Recording recording, Replay.Result result) {
+    private int tell(ScenarioTelling telling, Recording recording, Replay.Result result) {
         boolean comparable = recording.simulated() && !recording.traceHash().isEmpty();
-        console.result(
+        telling.result(
                 () -> JsonLine.event("summary")
                         .with("world", recording.simulated() ? "simulated" : "real")
                         .with("exact", result.exact())

@@ -1,0 +1,107 @@
+package dev.starling.cli.testbed;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.testbed.check.Verdict;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** What the terminal shows while a scenario or a recording is played, of whichever kind, and the signals that end it. */
+final class ScenarioTelling implements AutoCloseable {
+    /**
+     * How a scenario has ended.
+     *
+     * @param started whether all peers were ready and linked in time
+     */
+    record Ending(String name, String world, long seed, boolean held, boolean started, Map<String, Verdict> verdicts) {}
+
+    private final Console console;
+    private final Progress progress;
+    private final Stop stop = new Stop();
+
+    ScenarioTelling(Shell shell, Console console) {
+        this.console = console;
+        shell.worlds().signalsTo(stop);
+        progress = new Progress(shell, console.json());
+    }
+
+    /** Steps of what was asked for come from other threads, which the stop does not concern. */
+    static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
+        Thread driver = Thread.currentThread();
+        return (step, done, of) -> {
+            if (Thread.currentThread().equals(driver)) {
+                stop.check();
+            }
+            progress.at(step, done, of);
+        };
+    }
+
+    /** For a run that this thread drives. */
+    dev.starling.testbed.Progress watched() {
+        return watched(progress, stop);
+    }
+
+    /** Throws when a signal has come. */
+    void check() {
+        stop.check();
+    }
+
+    void result(Supplier<JsonLine> json, Supplier<String> text) {
+        progress.clear();
+        console.result(json, text);
+    }
+
+    /** What a lesson says, for people. */
+    void caption(String text) {
+        if (!console.json() && !text.isEmpty()) {
+            progress.clear();
+            console.out().line("\n" + text);
+        }
+    }
+
+    /**
+     * A line for each check, and one for the whole.
+     *
+     * @param fields adds what only this kind of scenario has to the last line of JSON
+     * @param after the same in words, behind "all held"
+     * @return the exit code
+     */
+    int end(Ending ending, UnaryOperator<JsonLine> fields, String after) {
+        ending.verdicts.forEach((name, verdict) -> result(
+                () -> JsonLine.event("check")
+                        .with("name", name)
+                        .with("held", verdict.held())
+                        .with("detail", verdict.detail()),
+                () -> String.format(
+                        Locale.ROOT,
+                        "%-10s  %-36s %s",
+                        painted(verdict.held(), "held", "broken"),
+                        name,
+                        verdict.detail())));
+        result(
+                () -> fields.apply(JsonLine.event("summary")
+                        .with("scenario", ending.name)
+                        .with("world", ending.world)
+                        .with("seed", ending.seed)
+                        .with("held", ending.held)
+                        .with("started", ending.started)),
+                () -> ending.name + ", " + ending.world + " world: " + painted(ending.held, "all held", "not all held")
+                        + after + (ending.started ? "" : "; not all peers were ready and linked in time"));
+        return ending.held ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    private String painted(boolean good, String yes, String no) {
+        return good ? console.paint().good(yes) : console.paint().bad(no);
+    }
+
+    @Override
+    public void close() {
+        progress.clear();
+    }
+}
