@@ -95,6 +95,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         if (!wanted) {
             return;
         }
+        testbed.watched();
         RunInfo info = new RunInfo(
                 file.simulated() ? "simulated" : "real",
                 file.seed(),
@@ -184,19 +185,26 @@ final class TestbedPage implements AutoCloseable, Runs {
     }
 
     @Override
-    public synchronized Optional<String> play(String name) {
-        if (ScenarioLibrary.OVERLAYS.contains(name)) {
-            nextOverlay = OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());
+    public Optional<String> play(String name) {
+        return ScenarioLibrary.text(name)
+                .map(this::playFile)
+                .orElseGet(() -> Optional.of("there is no scenario \"" + name + "\""));
+    }
+
+    @Override
+    public synchronized Optional<String> playFile(String text) {
+        try {
+            if (OverlayScenario.is(text)) {
+                nextOverlay = OverlayScenario.parse(text);
+            } else {
+                Scenario wantedScenario = ScenarioFile.parse(text);
+                next = Recording.beginning(wantedScenario);
+                nextScenario = wantedScenario;
+            }
             return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
-        Optional<String> text = ScenarioLibrary.NAMES.contains(name) ? ScenarioLibrary.text(name) : Optional.empty();
-        if (text.isEmpty()) {
-            return Optional.of("there is no scenario \"" + name + "\"");
-        }
-        Scenario wantedScenario = ScenarioFile.parse(text.get());
-        nextScenario = wantedScenario;
-        next = Recording.beginning(wantedScenario);
-        return Optional.empty();
     }
 
     @Override

@@ -68,6 +68,7 @@ public final class LiveTestbed {
     private final BlockingQueue<Runnable> questions = new LinkedBlockingQueue<>(CONTROLS_MAX);
     private final BiConsumer<Duration, Control> recorder;
     private Runnable alive = () -> {};
+    private boolean watched;
     private final ArrayDeque<Moment> script = new ArrayDeque<>();
     private Duration endOfScript = Duration.ZERO;
     private String expectedHash = "";
@@ -106,6 +107,11 @@ public final class LiveTestbed {
     public LiveTestbed checking(Runnable check) {
         alive = check;
         return this;
+    }
+
+    /** Somebody looks on: the picture is kept fresh also while {@link #obey} waits, which may take many seconds. */
+    public void watched() {
+        watched = true;
     }
 
     /** What was seen so far. */
@@ -261,6 +267,9 @@ public final class LiveTestbed {
         while (!answer.isDone()) {
             alive.run();
             pace.pass(SLICE);
+            if (watched) {
+                repaint(false);
+            }
         }
         repaint(true);
         return answer.join();

@@ -75,6 +75,10 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         readers.add(reader);
     }
 
+    Optional<OverlayScenario> scenario() {
+        return scenario;
+    }
+
     /** How the checks of the scenario stand. */
     byte[] checks() {
         OverlayPicture known = latest;

@@ -53,6 +53,10 @@ final class PageSite implements Site {
                     case "GET/api/events" -> {
                         return new WebAnswer.Events(stage.get()::join);
                     }
+                    case "GET/api/scenarios" -> {
+                        return WebAnswer.json(
+                                ScenariosJson.withOverlay(stage.get().scenario()));
+                    }
                     case "GET/api/checks" -> {
                         return WebAnswer.json(stage.get().checks());
                     }
@@ -84,7 +88,8 @@ final class PageSite implements Site {
             case "/api/history" ->
                 WebAnswer.json(HistoryJson.of(shown.testbed().log(), request.number("from", 0, Long.MAX_VALUE, 0), (int)
                         request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
-            case "/api/scenarios" -> WebAnswer.json(ScenariosJson.all());
+            case "/api/scenarios" ->
+                WebAnswer.json(ScenariosJson.with(shown.runs().scenario()));
             case "/api/checks" ->
                 WebAnswer.json(ScenariosJson.checks(shown.runs().checks()));
             case "/api/snapshots" ->
@@ -174,6 +179,7 @@ final class PageSite implements Site {
             case "/api/give-up" -> answered(shown.testbed().giveUp(JsonBytes.field(request.body(), "command")));
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
             case "/api/play" -> begun(shown.runs().play(JsonBytes.field(request.body(), "scenario")));
+            case "/api/play-file" -> begun(shown.runs().playFile(JsonBytes.field(request.body(), "file")));
             case "/api/again" -> {
                 String seed = JsonBytes.field(request.body(), "seed");
                 yield seed.matches("-?[0-9]{1,18}")

@@ -44,6 +44,15 @@ public interface Runs {
         return Optional.of("this testbed cannot be started again from here");
     }
 
+    /**
+     * As {@link #play}, a scenario as its file has it.
+     *
+     * @return why not, if it does not
+     */
+    default Optional<String> playFile(String text) {
+        return Optional.of("this testbed cannot be started again from here");
+    }
+
     /** The scenario that is being played. */
     default Optional<Scenario> scenario() {
         return Optional.empty();

@@ -10,23 +10,37 @@ import dev.starling.testbed.scenario.ScenarioFile;
 import dev.starling.testbed.scenario.ScenarioLibrary;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
 /** The scenarios that come along, and how the checks of one stand. */
 final class ScenariosJson {
     private ScenariosJson() {}
 
-    static byte[] all() {
+    /** With the one that is played, which may be somebody's own. */
+    static byte[] with(Optional<Scenario> played) {
+        return all(played.map(one -> json -> scenario(json, one)));
+    }
+
+    static byte[] withOverlay(Optional<OverlayScenario> played) {
+        return all(played.map(one -> json -> scenario(json, one)));
+    }
+
+    private static byte[] all(Optional<Consumer<JsonGenerator>> played) {
         List<Scenario> scenarios = ScenarioLibrary.NAMES.stream()
                 .map(name -> ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow()))
                 .toList();
         List<OverlayScenario> overlays = ScenarioLibrary.OVERLAYS.stream()
                 .map(name -> OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow()))
                 .toList();
-        return JsonBytes.object(json -> array(json, "scenarios", () -> {
-            scenarios.forEach(each -> scenario(json, each));
-            overlays.forEach(each -> scenario(json, each));
-        }));
+        return JsonBytes.object(json -> {
+            array(json, "scenarios", () -> {
+                scenarios.forEach(each -> scenario(json, each));
+                overlays.forEach(each -> scenario(json, each));
+            });
+            played.ifPresent(one -> one.accept(json.writeName("played")));
+        });
     }
 
     /** Of an overlay: its steps come before rounds, not at times. */

@@ -20,7 +20,9 @@ event:
     do: publish 0 only we hear this
     press: Let peer 0 speak
     say: Peer 0 says something. Who hears it? It takes a moment until it is clear that nobody else will.
-    see: Its own half has it. The others, in grey, do not even know that there is something to wait for.
+    see: >-
+      It stays in its own half, where whoever was passed over gets it from a neighbour within seconds. The other half, in grey, does not
+      even know that there is something to wait for.
   - at: 8s
     do: heal
     press: Mend the cable

@@ -1,5 +1,5 @@
 name: lesson-loss
-about: A third of all datagrams is lost, and everybody gets everything.
+about: Three of ten datagrams are lost, and everybody gets everything.
 lesson: true
 world: simulated
 transport: udp
@@ -30,6 +30,6 @@ event:
     show: charts
     say: Make the links good again, and look at what the loss has cost.
     see: >-
-      The first chart says when half of the peers, nearly all and the last one had each message: with loss it took the last one longer.
-      The second says that everybody got both, the fourth how many datagrams were lost.
+      The first chart says when half of the peers, nearly all and the last one had each message. Loss costs little where another copy
+      comes through, and seconds where somebody has to ask. The second says that everybody got both, the fourth how many datagrams were lost.
 checks: {coverage: 1, once-only: true}

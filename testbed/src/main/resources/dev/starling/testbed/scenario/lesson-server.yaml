@@ -25,11 +25,13 @@ event:
       Give the same people another program. In Gnutella there is no server: whoever looks for something asks a few neighbours, and they
       pass the question on to theirs.
     see: >-
-      Everything is found again, a few hops away. It takes about twenty times as many messages as with a server: the table of rounds, on
-      the right, counts them.
+      Everything is found again, a few hops away. With a server a round took some seventy messages. Now it takes about twenty times as
+      many: the table of rounds counts them.
   - round: 8
     do: kill 30%
     press: Switch a third off
     say: Whom would one have to switch off now? Try it with a third of them.
-    see: What the others have is still found. There is nobody left whose end would be the end of all.
+    see: >-
+      A song that only they had is gone with them, and such a search gets no answer. All that the others have is still found: there is
+      nobody left whose end would be the end of all.
 checks: {reached-at-last: 1, healed-within: 2}

@@ -8,6 +8,7 @@ topology: random:2
 event:
   - at: 2s
     do: snapshot 0
+    expect: {consistent: true, conserved: true}
     press: Take a snapshot
     show: snapshots
     say: >-
@@ -22,14 +23,14 @@ event:
     show: spacetime
     say: When did each of them write? Stop time, and look at it from the side.
     see: >-
-      Each line is a peer, each arrow a message. Above the picture, choose the snapshot as the cut. It joins the moments at which they
-      wrote: it is not straight, and no payment was sent behind it and received before it.
+      Time runs to the right; each line is a peer, each arrow a message. The violet line joins the moments at which they wrote. It is
+      called a cut. It is not straight, and yet no payment begins to the right of it and ends to the left.
   - at: 6s
     do: resume
     press: Let time go on
     say: >-
-      Now do it wrongly. Choose "draw one" as the cut, find an arrow that begins to the right of it, and click behind its tip, on the line
-      where it ends. It turns red: a payment that somebody has received and nobody has sent, money out of nowhere.
+      Now do it wrongly. Above the picture, set Cut to "draw one". Find an arrow to the right of the new cut, and click just right of its
+      tip. It turns red: a payment that somebody has received and nobody has sent, money out of nowhere.
     see: A cut is right when it holds no effect without its cause. That is all that "consistent" means.
 lasts: 12s
 checks: {causality: true, parts: 1}

@@ -1,6 +1,6 @@
 // The page: views, keys, dialogs, and the stream of events that everything follows.
 import { store, take, onChange, changed, seconds, millis } from './store.js';
-import { follow, get, sharedRun, look, looked } from './api.js';
+import { follow, get, isSaved, sharedRun, look, looked } from './api.js';
 import { theme, applyTheme } from './colours.js';
 import { press, replay, toast } from './controls.js';
 import { element, table, whileOpen } from './tables.js';
@@ -140,6 +140,7 @@ onChange(what => {
   if (what.has('all')) {
     if (generation !== null && generation !== store.generation) {
       look({ peer: null, trace: null, time: null }); // They were another run's.
+      [store.a, store.b] = [0, 1];
     }
     generation = store.generation;
     if (!store.peers.has(store.a)) {
@@ -288,8 +289,8 @@ document.addEventListener('keydown', event => {
 });
 
 show(names.includes(looked.view) ? looked.view : 'network');
-if (!localStorage.getItem('starling-toured')) {
-  toast('New here? Press g for a tour in six steps, or l for a lesson.');
+if (!isSaved && !localStorage.getItem('starling-toured') && !Object.values(looked).some(Boolean)) {
+  toast('New here? Press Lessons to learn in two minutes, or Tour to be shown around.');
 }
 
 // What the page shows, for tests that compare it with the testbed behind it.

@@ -1,14 +1,18 @@
 // Live charts. Tooltips are drawn on the canvas, so that no text of a peer ever becomes HTML.
-import { store, onChange, millis } from './store.js';
+import { store, live, onChange, millis } from './store.js';
 import { colour, kindColour } from './colours.js';
 import { table, whileOpen } from './tables.js';
 import { choose } from './spread.js';
+import { events, read } from './log.js';
 
 const $ = id => document.getElementById(id);
+const STEP_NS = 2.5e8;
+const POINTS_MAX = 240;
 let charts = null;
 let shown = false;
 let last = 0;
 let later;
+let earlier = null; // Traffic from before the page was opened, once the log has been read for it.
 const legends = {}; // What the reader has made of each: a chart that is drawn anew forgets it.
 
 function begin() {
@@ -48,9 +52,28 @@ function frame(name, more) {
 const short = item => item.text.length > 14 ? item.text.slice(0, 13) + '…' : item.text;
 const items = () => [...store.items.values()].sort((a, b) => a.publishedNs - b.publishedNs).slice(-24);
 
+/** Messages a second before the first sample, by kind, as far as the log remembers them. */
+async function readEarlier() {
+  const mine = earlier = [];
+  await read().catch(() => {});
+  const endNs = live.series[0].timeNs;
+  for (let timeNs = endNs; events.size && timeNs > events.sent[0] && mine.length < POINTS_MAX; timeNs -= STEP_NS) {
+    const perSecond = {};
+    for (let i = events.at(timeNs - STEP_NS), end = events.at(timeNs); i < end; i++) {
+      const kind = events.kinds[events.kind[i]];
+      perSecond[kind] = (perSecond[kind] ?? 0) + 1e9 / STEP_NS;
+    }
+    mine.unshift({ timeNs, perSecond });
+  }
+  draw();
+}
+
 /** Messages a second of the world between two samples, by kind. */
 function rates() {
-  const points = [];
+  if (!earlier && live.series.length) {
+    readEarlier();
+  }
+  const points = (earlier ?? []).filter(point => point.timeNs <= store.timeNs);
   let before = store.series[0];
   for (const now of store.series) {
     if (now.timeNs - before.timeNs < 2e8) {
@@ -63,7 +86,7 @@ function rates() {
     points.push({ timeNs: now.timeNs, perSecond });
     before = now;
   }
-  return points.slice(-240);
+  return points.slice(-POINTS_MAX);
 }
 
 /** The chosen message stands out among the others. */
@@ -79,18 +102,18 @@ function draw() {
   last = performance.now();
   const all = items();
   const names = all.map((item, index) => `${index + 1} ${short(item)}`);
-  const bars = (name, key, shade) => ({ name, type: 'bar', data: all.map(item => marked(item, item[key])), itemStyle: { color: colour(shade) } });
+  const bars = (name, key, shade) => ({ name, type: 'bar', barMaxWidth: 60, data: all.map(item => marked(item, item[key])), itemStyle: { color: colour(shade) } });
   charts.delay.setOption(frame('delay', {
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', name: 'ms' },
     series: [bars('median', 'p50', 'accent'), bars('95 %', 'p95', 'warm'), bars('last', 'max', 'violet')],
   }), true);
   charts.coverage.setOption(frame('coverage', {
     xAxis: { type: 'category', data: names }, yAxis: { type: 'value', min: 0, max: 100, name: '%' },
-    series: [{ name: 'received by', type: 'bar', itemStyle: { color: colour('good') },
+    series: [{ name: 'received by', type: 'bar', barMaxWidth: 60, itemStyle: { color: colour('good') },
       data: all.map(item => marked(item, item.of ? Math.round(1000 * item.delivered / item.of) / 10 : 0)) }],
   }), true);
   drawTraffic();
-  const reasons = Object.entries(store.lost);
+  const reasons = Object.entries(store.lost).filter(([, count]) => count > 0);
   charts.drops.setOption(frame('drops', {
     xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: 11, interval: 0, width: 110, lineHeight: 14, overflow: 'break' } },
     yAxis: { type: 'value' },
@@ -158,6 +181,9 @@ export function drawn() {
 }
 
 onChange(what => {
+  if (what.has('all')) {
+    earlier = null;
+  }
   if (what.has('theme') || what.has('message') || shown && performance.now() - last > 900) {
     draw();
   }

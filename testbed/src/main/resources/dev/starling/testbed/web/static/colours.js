@@ -10,13 +10,13 @@ export function colour(name) {
 const KINDS = {
   PUBLISH: ['accent', 'carries what a peer has published'],
   MESSAGE: ['accent', 'carries what a peer has published'],
-  STREAM: ['good', 'to one peer alone: payments, and the markers of snapshots'],
+  STREAM: ['dim', 'to one peer alone: payments, and the markers of snapshots'],
   PING: ['warm', 'are you there?'],
   PONG: ['blue', 'I am here'],
   JOIN: ['violet', 'may I be your neighbour?'],
-  INTRO: ['#e58fb1', 'meet somebody whom I know'],
-  SYNC: ['#8fd0e5', 'this is what I have'],
-  QUERY: ['#c5d86d', 'send me what I lack'],
+  INTRO: ['hop-3', 'meet somebody whom I know'],
+  SYNC: ['hop-2', 'this is what I have'],
+  QUERY: ['hop-7', 'send me what I lack'],
 };
 const EXTRA = ['#d9a066', '#a0a8ff', '#7fb79b', '#b0a07a'];
 
@@ -28,8 +28,16 @@ export function kindColour(kind) {
 
 export const kindMeaning = kind => KINDS[kind]?.[1] ?? '';
 
-/** Hops from the publisher: near is warm, far is cold. */
-export const hopColour = hop => d3.interpolateRgbBasis([colour('warm'), colour('accent'), colour('blue'), colour('violet')])(Math.min(1, (hop - 1) / 7));
+/** Neighbouring hops are told apart however long a way is: after so many the colours begin again. */
+const HOP_COLOURS = 7;
+
+export const hopColour = hop => colour('hop-' + ((Math.max(1, hop) - 1) % HOP_COLOURS + 1));
+
+/** For a legend: those of these hops that have the same colour, with a name such as "hop 1, 8, 15". */
+export function hopsAlike(hops) {
+  const sorted = [...new Set(hops)].sort((one, other) => one - other);
+  return [...Map.groupBy(sorted, hopColour)].map(([style, alike]) => ({ style, alike, name: `hop ${alike.slice(0, 3).join(', ')}${alike.length > 3 ? ', …' : ''}` }));
+}
 
 /** Dark or light: what was chosen, or what the system prefers. */
 export function theme() {

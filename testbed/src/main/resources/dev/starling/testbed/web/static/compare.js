@@ -1,6 +1,6 @@
 // Two messages side by side, each in its own network, at the same time since they were published.
 import { kept } from './kept.js';
-import { theme, applyTheme, colour, hopColour } from './colours.js';
+import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table } from './tables.js';
 
 const $ = id => document.getElementById(id);
@@ -28,10 +28,29 @@ function choose(side, index) {
     }
     draw();
   };
-  const numbers = [...new Set([...run.peers, ...run.links.flat()])];
-  worker.postMessage({ numbers, links: run.links, parts: numbers.map(() => 0), round: run.round ? run.peers.filter(number => number >= 0) : null, weak: 3 / Math.max(8, numbers.length) });
+  // The same network lies alike on both sides, whichever ways the message took through its seeds.
+  const numbers = [...new Set([...run.peers, ...run.links.flat()])].sort((a, b) => a - b);
+  const links = run.links.filter(([one, other]) => one >= 0 && other >= 0).sort((a, b) => a[0] - b[0] || a[1] - b[1]);
+  numbers.filter(seed => seed < 0).forEach(seed => links.push(...numbers.filter(peer => peer >= 0).map(peer => [seed, peer])));
+  worker.postMessage({ numbers, links, parts: numbers.map(() => 0), round: run.round ? run.peers.filter(number => number >= 0) : null, weak: 3 / Math.max(8, numbers.length) });
   numberTable();
+  legend();
   draw();
+}
+
+function legend() {
+  const runs = Object.values(shown).map(({ run }) => run);
+  const entries = [{ name: 'publisher', style: colour('text') }, ...hopsAlike(runs.flatMap(run => run.hops.map(hop => Math.max(1, hop[2])))), { name: 'not yet', style: colour('idle') }];
+  if (runs.some(run => run.links.some(link => Math.min(...link) < 0))) {
+    entries.push({ name: 'seed', style: colour('blue'), shape: 'diamond' });
+  }
+  $('legend').replaceChildren(...entries.map(({ name, style, shape = 'round' }) => {
+    const key = element('i', '', 'key ' + shape);
+    key.style.background = style;
+    const made = element('span', name);
+    made.prepend(key);
+    return made;
+  }));
 }
 
 function drawSide(side, atMs) {
@@ -68,9 +87,14 @@ function drawSide(side, atMs) {
   const r = Math.max(1.5, Math.min(9, 4 * Math.sqrt(scale), 90 / Math.sqrt(places.size)));
   for (const number of places.keys()) {
     const hop = had.get(number);
-    context.fillStyle = number === run.from ? colour('text') : number < 0 ? colour('blue') : hop && hop[3] <= atMs ? hopColour(Math.max(1, hop[2])) : colour('faint');
+    context.fillStyle = number === run.from ? colour('text') : number < 0 ? colour('blue') : hop && hop[3] <= atMs ? hopColour(hop[2]) : colour('idle');
     context.beginPath();
-    context.arc(...at(number), number === run.from ? r * 1.5 : r, 0, 2 * Math.PI);
+    const [x, y] = at(number);
+    if (number < 0) {
+      [[0, -1.5], [1.5, 0], [0, 1.5], [-1.5, 0]].forEach(([right, down]) => context.lineTo(x + right * r, y + down * r));
+    } else {
+      context.arc(x, y, number === run.from ? r * 1.5 : r, 0, 2 * Math.PI);
+    }
     context.fill();
   }
   const count = came.filter(([to]) => to >= 0).length;
@@ -87,9 +111,14 @@ function drawCurves(atMs) {
     svg.append('path').attr('d', `M44 ${y(share)}H${width - 12}`).attr('stroke', colour('line'));
     svg.append('text').attr('x', 38).attr('y', y(share) + 4).attr('text-anchor', 'end').text(share + ' %');
   }
-  x.ticks(6).forEach(tick => svg.append('text').attr('x', x(tick)).attr('y', height - 6).attr('text-anchor', 'middle').text(tick + ' ms'));
+  let taken = -Infinity; // Labels come closer towards the end.
+  for (const tick of [0, ...x.ticks(12)].filter(each => x(each) - taken > 70 && (taken = x(each)))) {
+    svg.append('text').attr('x', x(tick)).attr('y', height - 6).attr('text-anchor', 'middle').text(tick + ' ms');
+  }
+  svg.append('text').attr('x', 52).attr('y', 24).text(width > 600 ? 'who has it; the first moments are stretched' : 'who has it');
   for (const [side, name] of Object.entries(SIDES)) {
     const { run } = shown[side];
+    svg.append('text').attr('x', 52).attr('y', side === 'left' ? 40 : 54).style('fill', colour(name)).text(`— ${side}: ${run.title.slice(0, width > 600 ? 48 : 18)}`);
     const times = run.hops.filter(([to]) => to >= 0).map(hop => hop[3]).sort((a, b) => a - b);
     svg.append('path').attr('fill', 'none').attr('stroke', colour(name)).attr('stroke-width', 2.5)
       .attr('d', d3.line().curve(d3.curveStepAfter)([[x(0), y(0)], ...times.map((time, index) => [x(time), y(100 * (index + 1) / Math.max(1, run.of))])]));
@@ -107,7 +136,7 @@ function numberTable() {
     ['reached', run => `${run.hops.filter(([to]) => to >= 0).length} of ${run.of}`], ['half of them after', run => quantile(run, .5)], ['95 % after', run => quantile(run, .95)],
     ['the last after', run => quantile(run, 1)], ['hops at most', run => Math.max(0, ...run.hops.map(hop => hop[2])) || '–'], ['messages for it', run => run.messages ?? '–'],
   ];
-  $('numbers').replaceChildren(table('', [['what', row => row[0]], ['left', row => row[1](shown.left.run), true], ['right', row => row[1](shown.right.run), true]], rows));
+  $('numbers').replaceChildren(table('One message on each side: chance has its part in these', [['what', row => row[0]], ['left', row => row[1](shown.left.run), true], ['right', row => row[1](shown.right.run), true]], rows));
 }
 
 function draw() {
@@ -147,6 +176,7 @@ $('theme').addEventListener('click', () => {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
   localStorage.setItem('starling-theme', other);
   applyTheme(other);
+  legend();
   draw();
 });
 

@@ -27,7 +27,7 @@ async function keepChosen(title) {
   const loss = Math.round(live.conditions.loss * 1000) / 10;
   keep({
     title: title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`,
-    text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
+    text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys(), ...live.seeds.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
     hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages,
   });
   return true;
@@ -37,14 +37,15 @@ const wait = ms => new Promise(done => setTimeout(done, ms));
 
 async function publishAndKeep(text, title) {
   const from = live.peers.has(store.a) ? store.a : [...live.peers.keys()][0]; // The chosen one may have died.
-  await send(`publish ${from} ${text}`, true);
+  const known = new Set(live.items.keys());
+  const answer = await send(`publish ${from} ${text}`, true);
   for (let i = 0; i < 100; i++) {
-    const item = [...live.items.values()].findLast(each => each.text === text && each.from === from);
+    const item = [...live.items.values()].find(each => !known.has(each.id) && each.text === text);
     if (item) {
       choose(item.id);
-      if (hops().filter(hop => hop.to >= 0).length >= item.delivered && item.delivered > 0) {
-        await keepChosen(title);
-        return;
+      // The answer comes before the page has heard of the last ones.
+      if (hops().filter(hop => hop.to >= 0).length >= (answer.fields?.received ?? item.of)) {
+        break;
       }
     }
     await wait(100);
@@ -58,7 +59,7 @@ const PAIRS = {
     await send('loss 0', true);
     await publishAndKeep('nothing is lost', 'loss 0 %');
     await send('loss 30%', true);
-    await publishAndKeep('a third is lost', 'loss 30 %');
+    await publishAndKeep('three of ten are lost', 'loss 30 %');
     await send(`loss ${before}`, true);
   },
   async shape() {
@@ -76,7 +77,7 @@ const PAIRS = {
   },
   async tree() {
     const peers = Math.max(3, Math.min(100, live.peers.size));
-    await publishAndKeep('to all who are linked', 'a flood: everybody passes it on to all who are linked');
+    await publishAndKeep('from all sides', `a flood: everybody passes it on to ${live.run.transport === 'udp' ? 'several neighbours' : 'all who are linked'}`);
     const tree = await get(`/api/spread?overlay=plumtree&peers=${peers}`);
     keep({ ...ofOverlay(tree, tree.walks[0]), title: `a tree: Plumtree, ${peers} peers` });
   },
@@ -91,6 +92,7 @@ async function both(name) {
 
 $('compare').addEventListener('click', () => {
   $('compare-loss').disabled = $('compare-tree').disabled = !live.clock.simulated;
+  $('why-compare').hidden = live.clock.simulated;
   $('dialog-compare').showModal();
 });
 $('compare-loss').addEventListener('click', () => both('loss'));

@@ -1,12 +1,14 @@
 // Every control: what it sends, when it is offered, and what came of it.
 import { store, live, onChange, changed, seconds } from './store.js';
-import { post, isSaved } from './api.js';
+import { post, isSaved, look } from './api.js';
 import { element } from './tables.js';
-import { beforehand, goOn } from './spread.js';
-import { goTo, now as returnToNow } from './timeline.js';
+import { beforehand, goOn, holdBack } from './spread.js';
+import { goTo, again, now as returnToNow } from './timeline.js';
 
 const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
+const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const REAL_WAIT_MS = 1500;
 
 const COMMANDS = {
   'ping-ab': () => `ping ${value('a')} ${value('b')}`,
@@ -59,10 +61,31 @@ export function press(name) {
 
 /** Sends a command with time slowed for what it sets going; after a refusal there is nothing to watch. */
 export async function sendWatched(line) {
+  if (line.startsWith('publish ') && !store.clock.simulated && $('watch').checked && !calm.matches) {
+    return publishAndPlay(line);
+  }
   await beforehand(line);
   const answer = await send(line);
   if (!answer.ok && line.startsWith('publish ')) {
     goOn();
+  }
+  return answer;
+}
+
+/** On sockets a message is there before anybody has seen it go: its way is played slowly when it is, or when it takes long. */
+async function publishAndPlay(line) {
+  const known = new Set(live.items.keys());
+  const item = () => [...live.items.values()].find(each => !known.has(each.id));
+  const isThere = each => each && each.delivered >= each.of && live.timeNs > each.publishedNs + 1.1e6 * each.max;
+  let refused = false;
+  holdBack(true);
+  const answer = send(line).then(told => { refused = !told.ok; return told; });
+  for (const since = performance.now(); !refused && !isThere(item()) && performance.now() - since < (item() ? REAL_WAIT_MS : 10 * REAL_WAIT_MS);) {
+    await new Promise(resolve => setTimeout(resolve, 50));
+  }
+  holdBack(false);
+  if (item() && !store.past) {
+    await again(item(), true);
   }
   return answer;
 }
@@ -136,12 +159,16 @@ document.addEventListener('click', event => {
 });
 $('swap').addEventListener('click', () => {
   [store.a, store.b] = [store.b, store.a];
+  look({ peer: store.a });
   changed('selection', 'inspect');
 });
 for (const side of ['a', 'b']) {
   $(side).addEventListener('input', () => {
     if (/^\d+$/.test(value(side))) {
       store[side] = Number(value(side));
+      if (side === 'a' && store.peers.has(store.a)) {
+        look({ peer: store.a });
+      }
       changed('chosen');
     }
   });
@@ -233,6 +260,15 @@ function showConditions() {
   }
 }
 
+let offeredParts = ''; // It follows those who come and go, until somebody types another one.
+
+/** Such as {@code 0-4,6-9 | 10-19}. */
+function halves(numbers) {
+  const ranges = some => some.map((number, index) => some[index - 1] !== number - 1 ? `,${number}` : some[index + 1] !== number + 1 ? `-${number}` : '').join('').slice(1);
+  const half = numbers.length >> 1;
+  return half ? `${ranges(numbers.slice(0, half))} | ${ranges(numbers.slice(half))}` : '';
+}
+
 function offer() {
   document.querySelectorAll('[data-command]').forEach(control => {
     const name = control.dataset.command;
@@ -265,9 +301,9 @@ onChange((what, messages, obeyed, event) => {
   }
   if (what.has('all')) {
     $('seed').value = store.run.seed;
-    const numbers = [...store.peers.keys()];
-    const half = numbers.length >> 1;
-    $('parts').value = numbers.length > 1 ? `${numbers[0]}-${numbers[half - 1]} | ${numbers[half]}-${numbers.at(-1)}` : '';
+  }
+  if (what.has('all') || what.has('nodes') && $('parts').value === offeredParts) {
+    $('parts').value = offeredParts = halves([...live.peers.keys()].sort((a, b) => a - b));
   }
   if (what.has('all') || what.has('topology')) {
     if (![...$('shape').options].some(option => option.value === store.run.topology)) {

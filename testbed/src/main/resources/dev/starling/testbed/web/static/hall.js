@@ -3,6 +3,7 @@ import { store, changed, seconds } from './store.js';
 import { colour } from './colours.js';
 import { toast } from './controls.js';
 import { SvgContext, download, fineCanvas, painted, standalone } from './picture.js';
+import { fullScreenSwitch } from './full-screen.js';
 import { asPage } from './saved.js';
 import * as network from './network.js';
 import * as spacetime from './spacetime.js';
@@ -13,24 +14,9 @@ const VIEWS = { network, spacetime };
 const view = () => document.querySelector('[role=tab][aria-selected=true]').getAttribute('aria-controls');
 const nameOf = what => `starling-${what}-${seconds(store.timeNs).replace(' ', '')}`;
 
-/** The picture alone, as large as the screen; where the browser does not allow that, as large as its window. */
-export async function fullScreen() {
-  const on = !document.body.classList.contains('hall');
-  document.body.classList.toggle('hall', on);
+export const fullScreen = fullScreenSwitch(() => {
   changed('theme');
   setTimeout(() => network.fit(), 400);
-  try {
-    await (on ? document.documentElement.requestFullscreen() : document.fullscreenElement && document.exitFullscreen());
-  } catch {
-    // The window is large enough.
-  }
-}
-document.addEventListener('fullscreenchange', () => {
-  if (!document.fullscreenElement && document.body.classList.contains('hall')) {
-    document.body.classList.remove('hall');
-    changed('theme');
-    setTimeout(() => network.fit(), 400);
-  }
 });
 
 function saveSvg() {

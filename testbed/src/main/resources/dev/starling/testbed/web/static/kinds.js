@@ -3,7 +3,7 @@ import { store, onChange, changed } from './store.js';
 import { kindColour, kindMeaning } from './colours.js';
 import { element } from './tables.js';
 
-const box = document.getElementById('kinds');
+const boxes = document.querySelectorAll('.kinds');
 /** Talk among neighbours, which goes on all the time. */
 const chatter = new Set(['JOIN', 'INTRO', 'SYNC', 'QUERY']);
 const known = new Set();
@@ -22,18 +22,31 @@ function button(kind) {
     if (!chatter.delete(kind)) {
       chatter.add(kind);
     }
-    made.setAttribute('aria-pressed', String(!hidden(kind)));
+    document.querySelectorAll('.kinds button').forEach(each => each.setAttribute('aria-pressed', String(!hidden(each.textContent))));
     changed('kinds');
   });
   return made;
 }
 
+/** In plain words, for the dialog that explains the pictures. */
+function meaning(kind) {
+  const name = element('dt', kind);
+  const dot = element('i', '', 'key round');
+  dot.style.background = kindColour(kind);
+  name.prepend(dot, ' ');
+  return [name, element('dd', kindMeaning(kind) || 'a message of the protocol')];
+}
+
 onChange(what => {
-  if (what.has('all') || what.has('theme')) {
+  const anew = what.has('all') || what.has('theme');
+  if (anew) {
     known.clear();
   }
-  if (store.traffic.some(({ kind }) => !known.has(kind))) {
+  if (anew || store.traffic.some(({ kind }) => !known.has(kind))) {
     store.traffic.forEach(({ kind }) => known.add(kind));
-    box.replaceChildren(...[...known].sort().map(button));
+    const kinds = [...known].sort();
+    boxes.forEach(box => box.replaceChildren(...kinds.map(button)));
+    document.getElementById('legend-kinds').replaceChildren(...kinds.flatMap(meaning));
   }
 });
+document.getElementById('explain').addEventListener('click', () => document.getElementById('dialog-legend').showModal());

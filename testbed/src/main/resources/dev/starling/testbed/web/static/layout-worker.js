@@ -6,13 +6,15 @@ let nodes = [];
 let byNumber = new Map();
 let running = false;
 let order = '';
+const FEW = 300; // So many are drawn large, and need this much room each:
+const ROOM = 12;
 const gone = new Map(); // Where those were who are not there now: one may look back.
 
 function place(number, index, count, ring) {
   const radius = 12 * Math.sqrt(count) + 30;
   if (ring) {
     const angle = 2 * Math.PI * index / count - Math.PI / 2;
-    const round = Math.max(radius, 4.2 * count / Math.PI);
+    const round = Math.max(radius, (count <= FEW ? ROOM : 4.2) * count / Math.PI);
     return { number, x: round * Math.cos(angle), y: round * Math.sin(angle) };
   }
   const angle = index * Math.PI * (3 - Math.sqrt(5));
@@ -25,16 +27,19 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
   const now = ring ? 'ring' : '';
   const before = now === order ? byNumber : new Map();
   order = now;
-  const count = new Set(parts).size;
-  const apart = count > 1 ? 26 * Math.sqrt(numbers.length) + 90 : 0;
+  // Seeds are in no part, and stand between them.
+  const ofPeers = parts.filter((part, index) => numbers[index] >= 0);
+  const apart = new Set(ofPeers).size > 1 ? 26 * Math.sqrt(numbers.length) + 110 : 0;
   const partOf = new Map([...dead, ...numbers.map((number, index) => [number, parts[index]])]);
-  const middle = (Math.max(...parts) + Math.min(...parts)) / 2;
-  const wanted = number => (partOf.get(number) - middle) * apart;
+  const middle = (Math.max(...ofPeers) + Math.min(...ofPeers)) / 2;
+  const wanted = number => number < 0 ? 0 : (partOf.get(number) - middle) * apart;
   byNumber.forEach((node, number) => gone.set(number, { number, x: node.x, y: node.y }));
   byNumber = new Map();
   nodes = numbers.map((number, index) => before.get(number) || before.size && gone.get(number) || place(number, index, numbers.length, ring));
   // The dead lie where they were, and nobody on top of them.
   const lying = new Set(dead.map(([number]) => before.get(number) ?? gone.get(number)).filter(node => node));
+  // Those who died before the page was opened find a place among the others.
+  nodes.push(...dead.filter(([number]) => !before.has(number) && !gone.has(number)).map(([number], index) => place(number, index, dead.length, false)));
   nodes.push(...lying);
   nodes.forEach(node => byNumber.set(node.number, node));
   const edges = links.filter(([one, other]) => byNumber.has(one) && byNumber.has(other) && partOf.get(one) === partOf.get(other))
@@ -52,9 +57,11 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
   simulation = d3.forceSimulation(nodes).stop()
     .alphaDecay(big ? .05 : .03)
     .velocityDecay(.45)
-    .force('charge', d3.forceManyBody().strength(dense ? -160 : big ? -28 : -60).theta(big ? 1.3 : .9).distanceMax(big ? 400 : 1200))
+    // Without a greatest distance, at which a crowd would gather in arcs that mean nothing.
+    .force('charge', d3.forceManyBody().strength(dense ? -160 : big ? -28 : -60).theta(big ? 1.3 : .9))
     .force('link', d3.forceLink(edges).id(node => node.number).distance(dense ? 110 : big ? 22 : 38)
       .strength(link => link.weak ? weak : dense ? .6 / Math.sqrt(nodes.length) : .5))
+    .force('room', nodes.length <= FEW + 2 ? d3.forceCollide(ROOM) : null)
     .force('x', d3.forceX(node => wanted(node.number)).strength(apart ? .25 : .03)).force('y', d3.forceY().strength(.03));
   simulation.alpha(before.size === 0 ? 1 : .4);
   if (!running) {

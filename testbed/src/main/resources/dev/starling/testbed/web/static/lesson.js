@@ -22,10 +22,9 @@ export function teach(those) {
 }
 
 async function load() {
-  if (!all.length) {
-    all = (await get('/api/scenarios')).scenarios;
-  }
-  return all;
+  const answer = await get('/api/scenarios');
+  all = answer.scenarios;
+  return answer;
 }
 
 async function play(name) {
@@ -37,6 +36,22 @@ async function play(name) {
     tools.toast(problem.message, false);
   }
 }
+
+/** What is wrong with it stays to be read while the file is mended. */
+async function playOwn() {
+  const [file] = $('own-file').files;
+  try {
+    await post('/api/play-file', { file: await file.text() });
+    $('own-problem').textContent = '';
+    $('dialog-lessons').close();
+    tools.toast('Its peers begin …');
+  } catch (problem) {
+    $('own-problem').textContent = `${file.name}: ${problem.message}`;
+  }
+  $('own-file').value = '';
+}
+$('own-lesson').addEventListener('click', () => $('own-file').click());
+$('own-file').addEventListener('change', playOwn);
 
 function line(scenario) {
   const item = document.createElement('li');
@@ -79,6 +94,7 @@ function doing(step) {
 /** Does what the step is about, when the reader says so. */
 async function act() {
   const now = playing;
+  const hadKeys = $('caption').contains(document.activeElement);
   $('caption-buttons').replaceChildren(element('span', 'under way …', 'note'));
   const command = now.scenario.steps[now.step].do;
   if (command.startsWith('publish') && $('watch')?.checked === false) {
@@ -91,6 +107,9 @@ async function act() {
       tools.show(now.scenario.steps[now.step].show);
     }
     show();
+    if (hadKeys && document.activeElement === document.body) {
+      $('caption-buttons').querySelector('button').focus({ preventScroll: true });
+    }
   }
 }
 
@@ -112,7 +131,7 @@ function show() {
     $('caption-buttons').replaceChildren();
   } else if (over) {
     $('caption-text').textContent = 'That was all. What was checked meanwhile:';
-    const following = all.filter(each => each.lesson).find((each, index, lessons) => lessons[index - 1] === scenario);
+    const following = all.filter(each => each.lesson).find((each, index, lessons) => lessons[index - 1]?.name === scenario.name);
     $('caption-buttons').replaceChildren(...(following ? [button('Next lesson: ' + following.name.replace('lesson-', ''), () => play(following.name)), ' '] : []), button('All lessons', choose));
   } else {
     const now = scenario.steps[step];
@@ -121,7 +140,8 @@ function show() {
   }
   showChecks();
   if (innerWidth <= 860) {
-    $('caption').scrollIntoView({ block: 'end' }); // Below the picture that it speaks of.
+    // The picture that it speaks of, above it.
+    (document.querySelector('main > section:not([hidden]) .picture') ?? $('main')).scrollIntoView({ block: 'start' });
   }
 }
 
@@ -149,16 +169,25 @@ async function check() {
 
 $('caption-end').addEventListener('click', () => { playing = null; $('caption').hidden = true; });
 
-/** A run has begun, perhaps of a scenario. */
-export async function begun(name) {
+/** Where a lesson stands after these commands: whoever opens the page again goes on there. */
+function after(scenario, commands) {
+  let step = -1;
+  for (const command of commands) {
+    step += scenario.steps[step + 1]?.do === command ? 1 : 0;
+  }
+  return { scenario, step: Math.max(0, step), done: step >= 0 };
+}
+
+/** A run has begun, perhaps of a scenario; so much has been done in it already. */
+export async function begun(name, commands = []) {
   playing = null;
   checks = [];
   $('caption').hidden = true;
   if (name) {
-    const scenario = (await load()).find(each => each.name === name);
-    playing = scenario && { scenario, step: 0, done: false };
+    const scenario = (await load()).played;
+    playing = scenario && after(scenario, commands);
     if (playing) {
-      if (scenario.lesson) {
+      if (scenario.lesson && !playing.done) {
         tools.show?.('network');
       }
       show();

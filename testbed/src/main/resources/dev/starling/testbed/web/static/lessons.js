@@ -3,6 +3,7 @@ import { store, onChange } from './store.js';
 import { sendWatched, toast } from './controls.js';
 import { teach, begun, goesOn } from './lesson.js';
 import { seen } from './spread.js';
+import { showLatestCut } from './spacetime.js';
 
 /** What comes of it is told when it was to be seen. */
 async function slowly(line) {
@@ -11,10 +12,17 @@ async function slowly(line) {
   return answer;
 }
 
-teach({ send: slowly, toast, show: view => document.getElementById('tab-' + view).click() });
-onChange(what => {
+function show(view) {
+  document.getElementById('tab-' + view).click();
+  if (view === 'spacetime') {
+    showLatestCut();
+  }
+}
+
+teach({ send: slowly, toast, show });
+onChange((what, messages, obeyed, event) => {
   if (what.has('all')) {
-    begun(store.run.scenario);
+    begun(store.run.scenario, event.asked.filter(([, , ok]) => ok).map(([, command]) => command));
   }
   goesOn();
 });

@@ -1,41 +1,46 @@
-// The network: links and peers on a canvas that is drawn when something has changed, messages on another that moves.
+// The network: peers on a canvas that is drawn when something has changed, over links that are kept as a picture of their own;
+// messages on another canvas that moves.
 import { store, onChange, changed, linkKey, health, nodeOf, nameOf } from './store.js';
-import { colour, kindColour } from './colours.js';
+import { colour } from './colours.js';
 import { look } from './api.js';
-import { hidden } from './kinds.js';
 import { way } from './spread.js';
-import { flightsAt } from './past.js';
-import { wordOf, colourOf } from './words.js';
+import { wordOf } from './words.js';
+import { fly, land, landsAt, inFlight, forgetFlights, flightsShown, paintDots, paintSpecks } from './flights.js';
+import { inHall } from './full-screen.js';
+import { showLegend, paintLegend } from './legend.js';
+import { CROWD, radius, strokeLinks, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
 
 const $ = id => document.getElementById(id);
 const still = $('net-still');
 const moving = $('net-moving');
+const below = document.createElement('canvas'); // The links.
 const worker = new Worker(globalThis.starlingWorker ?? '/layout-worker.js');
 let at = new Map(); // number → {x, y}, as it is drawn
 let settled = at; // What the layout says, which the next picture shows.
 let view = d3.zoomIdentity;
 let dirty = true;
+let linksDirty = true;
 let viewChanged = 0; // When the view last changed, or 0 when the picture has caught up with it.
 let drawnView = d3.zoomIdentity;
-let drawMs = 0;
+let drawnAt = 0;
+let began = null; // Of a picture whose cost is not known yet: {ms, links}
+const costMs = { links: 0, peers: 0 };
 let graphDirty = true;
 let fitted = false; // By hand: the view is the reader's from then on.
 let hotNow = true;
 let tree = null;
 let hovered = null;
-let flying = [];
+let movingKey = '';
 let shown = true;
 let size = { w: 0, h: 0, dpr: 1 };
 let drawnNs = -1;
 let graph = '';
 let order = ''; // What the layout was made for: a ring, halves, or neither.
-const ghosts = new Map(); // Where everybody was last: the dead are shown there.
-const landing = new Map(); // number → when the last dot comes there.
 const drawnAs = new Map();
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 
-const CUTS_MAX = 150;
-const FLIGHTS_MAX = 1500;
+const FRAME_MS = 1000 / 60;
+const LEGEND_WIDTH = 190;
 
 const withSeeds = () => $('show-seeds').checked && store.peers.size <= 2000;
 
@@ -69,11 +74,9 @@ worker.onmessage = event => {
   const { positions, hot } = event.data;
   settled = new Map();
   for (let i = 0; i < positions.length; i += 3) {
-    const place = { x: positions[i + 1], y: positions[i + 2] };
-    settled.set(positions[i], place);
-    ghosts.set(positions[i], place);
+    settled.set(positions[i], { x: positions[i + 1], y: positions[i + 2] });
   }
-  dirty = true;
+  dirty = linksDirty = true;
   if (!fitted && (hotNow || hot)) {
     fit(0);
   }
@@ -87,14 +90,15 @@ function resize() {
     return;
   }
   size = { w: box.width, h: box.height, dpr };
-  for (const canvas of [still, moving]) {
+  for (const canvas of [still, moving, below]) {
     canvas.width = Math.max(1, Math.round(box.width * dpr));
     canvas.height = Math.max(1, Math.round(box.height * dpr));
   }
-  dirty = true;
   if (!fitted) {
     fit(0);
   }
+  linksDirty = true;
+  drawStill(); // A canvas of another size is empty.
 }
 
 const zoom = d3.zoom().scaleExtent([.02, 12])
@@ -120,45 +124,16 @@ export function fit(duration = 250) {
   const ys = [...settled.values()].map(p => p.y);
   const [x0, x1] = d3.extent(xs);
   const [y0, y1] = d3.extent(ys);
-  const scale = Math.min(inHall() ? 9 : 4, .9 * Math.min(size.w / (x1 - x0 + 40), size.h / (y1 - y0 + 40)));
+  const scale = Math.min(inHall() ? 9 : 4, .94 * Math.min(size.w / (x1 - x0 + 44), size.h / (y1 - y0 + 44)));
   const target = d3.zoomIdentity.translate(size.w / 2, size.h / 2).scale(scale).translate(-(x0 + x1) / 2, -(y0 + y1) / 2);
   gliding(duration).call(zoom.transform, target);
 }
 
-const inHall = () => document.body.classList.contains('hall');
-const letters = (size, weight = '') => `${weight} ${inHall() ? 1.8 * size : size}px system-ui, sans-serif`.trim();
-
-function radius() {
-  return (inHall() ? 1.7 : 1) * Math.max(1.2, Math.min(11, (store.peers.size > 3000 ? 3 : store.peers.size > 400 ? 4.5 : store.peers.size > 60 ? 6.5 : 8) * Math.sqrt(view.k)));
-}
+const scene = () => ({ screen, width: size.w, height: size.h, scale: view.k, hall: inHall(), seeds: withSeeds() });
 
 function screen(number) {
   const p = at.get(number);
   return p && { x: view.applyX(p.x), y: view.applyY(p.y) };
-}
-
-function strokeLinks(context, links, style, width, dash = []) {
-  context.strokeStyle = style;
-  context.lineWidth = width;
-  context.setLineDash(dash);
-  let count = 0;
-  context.beginPath();
-  for (const [one, other] of links) {
-    const from = screen(one);
-    const to = screen(other);
-    if (!from || !to || Math.max(from.x, to.x) < 0 || Math.min(from.x, to.x) > size.w
-      || Math.max(from.y, to.y) < 0 || Math.min(from.y, to.y) > size.h) {
-      continue;
-    }
-    context.moveTo(from.x, from.y);
-    context.lineTo(to.x, to.y);
-    if (++count % 500 === 0) {
-      context.stroke();
-      context.beginPath();
-    }
-  }
-  context.stroke();
-  context.setLineDash([]);
 }
 
 /** While the view moves, a large picture is moved as it is, and drawn anew when the hand rests. */
@@ -169,272 +144,130 @@ function moveStill() {
 }
 
 function drawStill() {
-  dirty = false;
-  viewChanged = 0;
-  drawnNs = store.timeNs;
+  began = { ms: performance.now(), links: linksDirty || view !== drawnView };
   if (at !== settled) {
     // Rings, dots and the pointer keep to the peers as they are drawn.
     at = settled;
     tree = null;
   }
+  if (began.links) {
+    const context = below.getContext('2d', { alpha: false });
+    context.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
+    context.fillStyle = colour('ground');
+    context.fillRect(0, 0, size.w + 1, size.h + 1);
+    paintLinks(context, scene());
+  }
+  dirty = linksDirty = false;
+  viewChanged = 0;
   drawnView = view;
+  movingKey = '';
   still.style.transform = 'none';
-  paintStill(still.getContext('2d'), size.dpr);
-}
-
-function paintStill(context, dpr) {
-  context.setTransform(dpr, 0, 0, dpr, 0, 0);
-  if (context.canvas === still) {
-    context.clearRect(0, 0, size.w, size.h);
-  }
-  const links = [...store.links.values()];
-  const sparse = Math.min(1, 300 / Math.max(1, links.length));
-  context.globalAlpha = .12 + .78 * sparse;
-  const apart = link => (store.parts.get(link[0]) ?? 0) !== (store.parts.get(link[1]) ?? 0);
-  strokeLinks(context, store.parts.size ? links.filter(link => !apart(link)) : links, colour('faint'), Math.max(.4, Math.min(1.4, view.k)));
-  if (withSeeds()) {
-    context.globalAlpha = .28;
-    strokeLinks(context, store.seedLinks, colour('blue'), .7, [2, 4]);
-  }
-  context.globalAlpha = .9;
-  strokeLinks(context, [...store.cutPairs].slice(0, CUTS_MAX).map(pair => pair.split(' ').map(Number)), colour('bad'), 1.6, [5, 5]);
-  context.globalAlpha = 1;
-  drawWay(context);
-  drawGhosts(context);
-  drawNodes(context);
-}
-
-/** The way that the followed message has taken so far. */
-function drawWay(context) {
-  const links = way();
-  if (links.length) {
-    context.globalAlpha = .7;
-    strokeLinks(context, links, colour('text'), 2.2);
-    context.globalAlpha = 1;
-  }
+  const context = still.getContext('2d', { alpha: false });
+  context.setTransform(1, 0, 0, 1, 0, 0);
+  context.drawImage(below, 0, 0);
+  context.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
+  paintPeers(context);
 }
 
 const isGhost = number => store.dead.has(number) && !store.peers.has(number);
+const ghosts = () => [...store.dead.keys()].filter(number => isGhost(number) && at.has(number));
 
-/** Whoever died stays to be seen, where he was. */
-function drawGhosts(context) {
-  const r = radius();
-  context.strokeStyle = context.fillStyle = colour('faint');
-  context.lineWidth = 1.4;
-  context.font = letters(11);
-  context.textAlign = 'center';
-  for (const [number, place] of ghosts) {
-    if (!isGhost(number)) {
-      continue;
-    }
-    const x = view.applyX(place.x);
-    const y = view.applyY(place.y);
-    context.beginPath();
-    context.moveTo(x - r * .7, y - r * .7); context.lineTo(x + r * .7, y + r * .7);
-    context.moveTo(x + r * .7, y - r * .7); context.lineTo(x - r * .7, y + r * .7);
-    context.stroke();
-    if (r > 5) {
-      context.fillText(`${number < 0 ? nameOf(number) : number} †`, x, y + r + (inHall() ? 20 : 12));
-    }
-  }
-}
-
-/** What a peer was before, while the dot of what has changed it is still on its way. */
+/** What a peer was before, while the dot of what has changed it is still on its way. A followed message sees to that by itself. */
 function drawnWord(node) {
   const word = wordOf(node);
-  if (!store.past && landing.has(node.number) && drawnAs.has(node.number)) {
+  if (!store.past && store.message === null && landsAt(node.number) && drawnAs.has(node.number)) {
     return drawnAs.get(node.number);
   }
   drawnAs.set(node.number, word);
   return word;
 }
 
-function drawNodes(context) {
-  const r = radius();
+function paintPeers(context) {
+  const now = scene();
   const groups = d3.group(nodes(), drawnWord);
-  for (const [word, members] of groups) {
-    context.fillStyle = colourOf(word);
-    context.beginPath();
-    for (const node of members) {
-      const p = screen(node.number);
-      if (!p || p.x < -20 || p.x > size.w + 20 || p.y < -20 || p.y > size.h + 20) {
-        continue;
-      }
-      shape(context, p, node.role === 'seed' ? r * 1.35 : r, node.role);
-    }
-    context.fill();
-  }
-  if (r > 5 && store.peers.size <= 300) {
-    context.fillStyle = colour('text');
-    context.strokeStyle = colour('ground');
-    context.lineWidth = 3;
-    context.font = letters(11);
-    context.textAlign = 'center';
-    for (const node of nodes()) {
-      const p = screen(node.number);
-      if (p) {
-        const label = node.number < 0 ? nameOf(node.number) : String(node.number);
-        context.strokeText(label, p.x, p.y + r + (inHall() ? 20 : 12));
-        context.fillText(label, p.x, p.y + r + (inHall() ? 20 : 12));
-      }
-    }
-  }
-  legend(groups);
+  const dead = ghosts();
+  paintWay(context, now, way());
+  paintGhosts(context, now, dead);
+  paintNodes(context, now, groups);
+  showLegend([...groups].map(([word, members]) => [word, members.length]).concat(dead.length ? [['dead', dead.length]] : []));
 }
 
-function shape(context, p, r, role) {
-  if (role === 'seed') {
-    context.moveTo(p.x, p.y - r);
-    context.lineTo(p.x + r, p.y);
-    context.lineTo(p.x, p.y + r);
-    context.lineTo(p.x - r, p.y);
-    context.closePath();
-  } else {
-    context.moveTo(p.x + r, p.y);
-    context.arc(p.x, p.y, r, 0, 2 * Math.PI);
-  }
-}
-
-let legendText = '';
-function legend(groups) {
-  const counts = new Map();
-  for (const [word, members] of groups) {
-    const name = /^hop ([89]|\d\d)/.test(word) ? 'hop 8 or more' : word; // They have one colour.
-    counts.set(name, (counts.get(name) ?? 0) + members.length);
-  }
-  const words = [...counts].sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }));
-  const text = JSON.stringify([words, document.documentElement.dataset.theme]);
-  if (text === legendText) {
-    return;
-  }
-  legendText = text;
-  $('legend').replaceChildren(...words.map(([word, count]) => {
-    const entry = document.createElement('span');
-    const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
-    svg.setAttribute('class', 'key');
-    svg.setAttribute('viewBox', '0 0 10 10');
-    const mark = document.createElementNS('http://www.w3.org/2000/svg', word === 'seed' ? 'path' : 'circle');
-    Object.entries(word === 'seed' ? { d: 'M5 0 10 5 5 10 0 5Z' } : { cx: 5, cy: 5, r: 5 }).forEach(([k, v]) => mark.setAttribute(k, v));
-    mark.setAttribute('fill', colourOf(word));
-    svg.append(mark);
-    entry.append(svg, `${word}: ${count}`);
-    return entry;
-  }));
-}
-
-function ring(context, number, style, label) {
-  const p = screen(number);
-  if (!p) {
-    return;
-  }
-  context.strokeStyle = style;
-  context.lineWidth = 2.5;
-  context.beginPath();
-  context.arc(p.x, p.y, radius() + 5, 0, 2 * Math.PI);
-  context.stroke();
-  if (label) {
-    context.fillStyle = style;
-    context.font = letters(12, 'bold');
-    context.textAlign = 'center';
-    context.fillText(label, p.x, p.y - radius() - 9);
-  }
-}
+const flights = now => $('show-messages').checked ? flightsShown(now) : [];
 
 function drawMoving(now) {
+  const some = flights(now);
+  // A canvas that stays as it is costs the browser nothing.
+  const key = some.length ? '' : `${hovered} ${store.a} ${store.b} ${view}`;
+  if (key && key === movingKey) {
+    return;
+  }
+  movingKey = key;
   const context = moving.getContext('2d');
   context.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
   context.clearRect(0, 0, size.w, size.h);
-  paintMoving(context, now);
+  paintMoving(context, some);
 }
 
-/** For a picture to keep. */
-export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { paintStill(context, dpr); paintMoving(context, performance.now()); } });
+/** For a picture to keep, with its legend. */
+export const picture = () => ({
+  width: size.w + LEGEND_WIDTH,
+  height: size.h,
+  paint(context, dpr) {
+    context.setTransform(dpr, 0, 0, dpr, 0, 0);
+    paintLinks(context, scene());
+    paintPeers(context);
+    paintMoving(context, flights(performance.now()));
+    context.fillStyle = colour('ground');
+    context.fillRect(size.w, 0, LEGEND_WIDTH, size.h);
+    paintLegend(context, size.w + 8, 28);
+  },
+});
 
-function paintMoving(context, now) {
+function paintMoving(context, some) {
+  const now = scene();
   if (hovered != null) {
     const near = [...store.links.values()].filter(([one, other]) => one === hovered || other === hovered);
-    strokeLinks(context, near, colour('warm'), 1.8);
-    near.slice(0, 200).forEach(([one, other]) => ring(context, one === hovered ? other : one, colour('faint')));
-    ring(context, hovered, colour('warm'));
+    strokeLinks(context, now, near, colour('warm'), 1.8);
+    near.slice(0, 200).forEach(([one, other]) => paintRing(context, now, one === hovered ? other : one, colour('faint')));
+    paintRing(context, now, hovered, colour('warm'));
   }
-  ring(context, store.b, colour('violet'), 'B');
-  ring(context, store.a, colour('warm'), 'A');
-  if (store.past) {
-    flying = [];
-    $('show-messages').checked && flightsAt(store.timeNs, FLIGHTS_MAX).forEach(flight => (flight.lost || !hidden(flight.kind)) && drawFlight(context, flight, flight.share));
-    return;
-  }
-  flying = flying.filter(flight => now < flight.end);
-  for (const flight of flying) {
-    if (now >= flight.begin) {
-      drawFlight(context, flight, (now - flight.begin) / (flight.end - flight.begin));
-    }
-  }
+  paintRing(context, now, store.b, colour('violet'), 'B');
+  paintRing(context, now, store.a, colour('warm'), 'A');
+  (store.peers.size > CROWD || some.length > CROWD ? paintSpecks : paintDots)(context, screen, some);
 }
 
-function drawFlight(context, { from, to, kind, lost }, share) {
-  const one = screen(from);
-  const other = screen(to);
-  if (!one || !other) {
-    return;
-  }
-  const way = lost ? Math.min(share, .5) : share;
-  const x = one.x + (other.x - one.x) * way;
-  const y = one.y + (other.y - one.y) * way;
-  context.globalAlpha = lost && share > .5 ? 2 * (1 - share) : Math.min(1, 4 * (1 - share) + .2);
-  context.strokeStyle = context.fillStyle = lost ? colour('bad') : kindColour(kind);
-  context.lineWidth = 1.6;
-  const back = Math.max(0, way - .12);
-  context.beginPath();
-  context.moveTo(one.x + (other.x - one.x) * back, one.y + (other.y - one.y) * back);
-  context.lineTo(x, y);
-  context.stroke();
-  context.beginPath();
-  if (lost && share > .5) {
-    context.moveTo(x - 5, y - 5); context.lineTo(x + 5, y + 5); context.moveTo(x + 5, y - 5); context.lineTo(x - 5, y + 5);
-    context.stroke();
-  } else {
-    context.arc(x, y, 3.2, 0, 2 * Math.PI);
-    context.fill();
-  }
-  context.globalAlpha = 1;
-}
-
-let drawnAt = 0;
-
-/** A picture takes at most a third of the time: what is expensive is drawn less often. */
+/**
+ * A picture takes at most a quarter of the time: what is expensive is drawn less often. Its cost is how late the next frame came,
+ * as a browser draws what it was told only when the script has returned.
+ */
 function redraw(now) {
+  if (began) {
+    costMs[began.links ? 'links' : 'peers'] = Math.max(0, now - began.ms - FRAME_MS);
+    drawnAt = now;
+    began = null;
+  }
   const rests = now - viewChanged > 140;
-  if (dirty && (viewChanged === 0 || rests) && now - drawnAt > 3 * drawMs || viewChanged && (drawMs < 8 || rests)) {
-    const began = performance.now();
+  const due = now - drawnAt >= 3 * costMs[linksDirty ? 'links' : 'peers'];
+  if (viewChanged ? store.peers.size <= CROWD && costMs.links < 8 || rests || dirty && !fitted && due : dirty && due) {
     drawStill();
-    drawnAt = performance.now();
-    drawMs = drawnAt - began;
   } else if (viewChanged) {
     moveStill();
   }
 }
 
-/** Dots that have landed: their peers show what the message has made of them. */
-function land(now) {
-  for (const [number, end] of landing) {
-    if (end <= now) {
-      landing.delete(number);
-      drawnAs.delete(number); // Even if the next one is on its way already.
-      dirty = true;
-    }
-  }
-}
-
 function frame(now) {
   if (shown && !document.hidden) {
-    land(now);
-    resize();
+    for (const number of land(now)) {
+      // Even if the next one is on its way already.
+      dirty = drawnAs.delete(number) && store.message === null || dirty;
+    }
     if (graphDirty && store.peers.size) {
       sendGraph();
     }
     dirty ||= store.past && drawnNs !== store.timeNs;
+    drawnNs = store.timeNs;
     redraw(performance.now());
+    resize();
     drawMoving(now);
   }
   requestAnimationFrame(frame);
@@ -443,7 +276,7 @@ function frame(now) {
 function find(event) {
   const [x, y] = d3.pointer(event, moving);
   tree ??= d3.quadtree(nodes().filter(node => at.has(node.number)), node => at.get(node.number).x, node => at.get(node.number).y);
-  return tree.find(view.invertX(x), view.invertY(y), (radius() + 9) / view.k);
+  return tree.find(view.invertX(x), view.invertY(y), (radius(scene()) + 9) / view.k);
 }
 
 moving.addEventListener('pointermove', event => {
@@ -507,31 +340,8 @@ $('find').addEventListener('input', () => {
     }
   }
 });
-$('colour').addEventListener('change', () => { drawnAs.clear(); dirty = true; });
-$('show-seeds').addEventListener('change', () => { graphDirty = dirty = true; });
+$('show-seeds').addEventListener('change', () => { graphDirty = dirty = linksDirty = true; });
 $('fit').addEventListener('click', () => fit());
-
-function fly(messages) {
-  if (!shown || !$('show-messages').checked || document.hidden || calm.matches) {
-    return;
-  }
-  const now = performance.now();
-  const speed = Number.isFinite(store.clock.speed) ? store.clock.speed : 50;
-  for (const [from, to, kind, sentNs, endNs, lost] of messages) {
-    if (flying.length > FLIGHTS_MAX) {
-      return;
-    }
-    if (hidden(kind) && !lost) {
-      continue;
-    }
-    const length = Math.max(380, Math.min(1500, (endNs - sentNs) / 1e6 / speed));
-    const begin = now + Math.random() * 100;
-    flying.push({ from, to, kind, lost, begin, end: begin + length });
-    if (!lost && kind !== 'PING' && kind !== 'PONG' && !landing.has(to)) {
-      landing.set(to, begin + length);
-    }
-  }
-}
 
 function alternative() {
   const counts = d3.rollup(store.peers.values(), group => group.length, health);
@@ -542,19 +352,23 @@ function alternative() {
 onChange((what, messages) => {
   if (what.has('all')) {
     fitted = false;
-    flying = [];
     at = settled = new Map();
-    ghosts.clear();
-    landing.clear();
+    forgetFlights();
+  }
+  if (what.has('all') || what.has('colour') || what.has('message')) {
     drawnAs.clear();
   }
-  if (what.has('nodes') || what.has('links') || what.has('all') || what.has('cut') || what.has('topology')) {
-    graphDirty ||= what.has('all') || isOther();
-  }
-  fly(messages);
-  if (['peers', 'nodes', 'cut', 'links', 'theme', 'spread', 'topology'].some(word => what.has(word))) {
+  if (['nodes', 'links', 'all', 'cut', 'topology'].some(word => what.has(word)) && (isOther() || what.has('all'))) {
+    graphDirty = dirty = linksDirty = true;
     tree = null;
-    dirty = true;
+    $('show-seeds').parentElement.hidden = !store.seeds.size && ![...store.dead.keys()].some(number => number < 0);
+  }
+  if (shown && $('show-messages').checked && !document.hidden && !calm.matches) {
+    fly(messages);
+  }
+  linksDirty ||= what.has('theme');
+  dirty ||= ['peers', 'nodes', 'theme', 'spread', 'colour'].some(word => what.has(word));
+  if (['peers', 'nodes', 'cut', 'links'].some(word => what.has(word))) {
     alternative();
   }
 });
@@ -565,7 +379,10 @@ function isOther() {
   for (const [one, other] of store.links.values()) {
     sum = (sum + (one + 7) * 40_503 * (other + 11)) % 1_000_000_007;
   }
-  const now = `${sum} ${store.links.size} ${[...store.peers.keys()].join()} ${store.seeds.size} ${store.seedLinks.length} ${store.run.topology} ${store.cut}`;
+  for (const number of store.peers.keys()) {
+    sum = (sum * 31 + number) % 1_000_000_007;
+  }
+  const now = `${sum} ${store.links.size} ${store.peers.size} ${store.dead.size} ${store.seeds.size} ${store.seedLinks.length} ${store.run.topology} ${store.cut}`;
   const other = now !== graph;
   graph = now;
   return other;
@@ -582,8 +399,8 @@ export function drawn() {
   return {
     nodes: nodes().filter(node => at.has(node.number)).map(node => node.number),
     links: [...store.links.keys()].filter(key => key.split(' ').every(number => at.has(Number(number)))),
-    cut: [...store.cutPairs], flying: flying.length,
-    place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey, ghosts: [...ghosts.keys()].filter(isGhost),
+    cut: [...store.cutPairs], flying: inFlight(), radius: radius(scene()),
+    place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey, ghosts: ghosts(),
   };
 }
 

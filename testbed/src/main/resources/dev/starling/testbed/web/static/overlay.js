@@ -1,12 +1,14 @@
 // The page of an overlay: peers in a ring, each lookup or message as it goes, and what rounds have reached.
 import { follow, post } from './api.js';
-import { theme, applyTheme, colour } from './colours.js';
+import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
 import { keep, ofOverlay } from './kept.js';
+import { fullScreenSwitch, inHall } from './full-screen.js';
+import { SvgContext, download, fineCanvas } from './picture.js';
 import { teach, begun, goesOn, choose } from './lesson.js';
 
 const $ = id => document.getElementById(id);
-const HOPS = ['accent', 'blue', 'violet', 'warm'];
+const NUMBERED_MAX = 64;
 const SLOWNESS = 12;
 
 /** What was told last. */
@@ -15,6 +17,8 @@ let now = null;
 let chosen = 0;
 /** One that is shown slowly: since when, and as it was when it ended. */
 let slow = null;
+/** The most hops that anything has gone. */
+let deepest = 1;
 
 applyTheme(theme());
 
@@ -81,15 +85,20 @@ function canvas(id) {
   const draw = box.getContext('2d');
   draw.setTransform(ratio, 0, 0, ratio, 0, 0);
   draw.clearRect(0, 0, width, height);
-  draw.font = `12px ${getComputedStyle(document.body).fontFamily}`;
+  return surface(draw, width, height);
+}
+
+function surface(draw, width, height) {
+  draw.font = `${inHall() ? 18 : 12}px system-ui, sans-serif`;
   draw.lineCap = 'round';
   return { draw, width, height };
 }
 
 const places = new Map();
+/** Where on the ring everybody was last: the dead are shown there. */
+const known = new Map();
 
-function drawRing(walk, until) {
-  const { draw, width, height } = canvas('ring');
+function drawRing(walk, until, { draw, width, height } = canvas('ring')) {
   const radius = Math.max(40, Math.min(width, height) / 2 - 34);
   const centre = [width / 2, height / 2];
   const at = (place, out = 0) => {
@@ -107,13 +116,13 @@ function drawRing(walk, until) {
   const steps = walk ? walk.steps.filter(step => step[0] <= until) : [];
   steps.forEach((step, index) => {
     const latest = index >= steps.length - 3 && !walk.done;
-    line(draw, [[places.get(step[1]), places.get(step[2])]], hopColour(step), latest ? 2.4 : 1.4, latest ? 1 : 0.75);
+    line(draw, [[places.get(step[1]), places.get(step[2])]], stepColour(step), latest ? 2.4 : 1.4, latest ? 1 : 0.75);
   });
   const reached = new Map(steps.map(step => [step[2], step]));
-  const size = now.peers.length > 200 ? 3 : 5;
+  const size = now.peers.length > 200 ? 3 : inHall() ? 8 : 5;
   for (const [number, , hostile, score] of now.peers) {
     const [x, y] = places.get(number);
-    draw.fillStyle = hostile ? colour('bad') : reached.has(number) ? hopColour(reached.get(number)) : score < 0 ? colour('warm') : colour('faint');
+    draw.fillStyle = hostile ? colour('bad') : reached.has(number) ? stepColour(reached.get(number)) : score < 0 ? colour('warm') : colour('faint');
     draw.beginPath();
     if (number === SERVER) {
       continue;
@@ -125,6 +134,21 @@ function drawRing(walk, until) {
     }
     draw.fill();
   }
+  draw.strokeStyle = colour('dim');
+  draw.lineWidth = 2;
+  draw.beginPath();
+  for (const [x, y] of [...known].filter(([number]) => !places.has(number)).map(([, place]) => at(place))) {
+    draw.moveTo(x - size, y - size); draw.lineTo(x + size, y + size); draw.moveTo(x + size, y - size); draw.lineTo(x - size, y + size);
+  }
+  draw.stroke();
+  if (!searching() && known.size <= Math.min(NUMBERED_MAX, radius / 3)) {
+    draw.fillStyle = colour('dim');
+    draw.textAlign = 'center';
+    known.forEach((place, number) => draw.fillText(String(number), at(place, size + 14)[0], at(place, size + 14)[1] + 4));
+  } else if (walk && places.has(walk.from)) {
+    const [x, y] = places.get(walk.from);
+    label(draw, [x, y < height / 2 ? y - 14 : y + 24], 'peer ' + walk.from, width);
+  }
   if (now.overlay === 'napster') {
     server(draw, centre, width);
   }
@@ -135,7 +159,6 @@ function drawRing(walk, until) {
     draw.beginPath();
     draw.arc(x, y, size + 4, 0, 2 * Math.PI);
     draw.stroke();
-    label(draw, [x, y < height / 2 ? y - 14 : y + 24], 'peer ' + walk.from, width);
   }
   if (walk?.target != null) {
     const [x, y] = at(walk.target, 12);
@@ -188,11 +211,10 @@ function label(draw, [x, y], text, width) {
   draw.fillText(text, Math.min(Math.max(x, half), width - half), y);
 }
 
-const hopColour = step => colour(HOPS[Math.max(0, Math.min(step[3] - 1, HOPS.length - 1))]);
+const stepColour = step => hopColour(step[3]);
 
 /** Kademlia: how close to the key each answer was; a topic: how many have the message. */
-function drawWay(walk, until) {
-  const { draw, width, height } = canvas('way');
+function drawWay(walk, until, { draw, width, height } = canvas('way')) {
   const steps = files() ? answered() : walk?.steps ?? [];
   const visible = steps.filter(step => step[0] <= until);
   const [left, top, right, bottom] = [46, 40, width - 16, height - 34];
@@ -228,7 +250,7 @@ function drawWay(walk, until) {
   edge.forEach((point, index) => index ? (draw.lineTo(point[0], edge[index - 1][1]), draw.lineTo(...point)) : draw.moveTo(...point));
   draw.stroke();
   visible.forEach((step, index) => {
-    draw.fillStyle = hopColour(step);
+    draw.fillStyle = stepColour(step);
     draw.beginPath();
     draw.arc(x(step[0]), searching() ? y(step[4]) : edge[index][1], 4, 0, 2 * Math.PI);
     draw.fill();
@@ -252,12 +274,12 @@ function drawShares() {
       draw.fillRect(index * wide + 1, 2, Math.max(1, wide - 2), 4);
     }
   });
-  $('shares-alt').textContent = rounds.length ? `${rounds.length} rounds; the last reached ${rounds.at(-1)[5]} of ${rounds.at(-1)[4]}.` : 'No round is over.';
+  $('shares-alt').textContent = rounds.length ? `${rounds.length === 1 ? 'One round' : `${rounds.length} rounds`}; the last reached ${rounds.at(-1)[5]} of ${rounds.at(-1)[4]}.` : 'No round is over.';
 }
 
 // ---- words
 
-const describe = walk => files() ? `${walk.from === null ? 'All searches' : `Peer ${walk.from} looks for ${walk.what}`}: ${walk.outcome || 'no answer'}.` : searching()
+const describe = walk => files() ? `${walk.from === null ? 'Searches of this round' : `Peer ${walk.from} looks for ${walk.what}`}: ${walk.outcome || 'no answer'}.` : searching()
   ? `Peer ${walk.from} looks for ${walk.what}: ${walk.outcome || 'under way'}.`
   : `${walk.what}: ${walk.steps.length} have it.`;
 
@@ -304,20 +326,28 @@ function head() {
   document.querySelectorAll('[data-hosts]').forEach(button => { button.disabled = !hosts; });
 }
 
+let legendTold = '';
+
 function legend() {
-  const entries = searching()
-    ? [...HOPS.map((name, index) => [name, `${index + 1}${index === 3 ? ' or more hops' : index ? ' hops' : ' hop'}`]), ['warm', '◆ the key']]
-    : now.overlay === 'napster' ? [['blue', 'has what was looked for'], ['faint', serverLives() ? 'logged in at the server' : 'knows nobody to ask']]
-    : files() ? [...HOPS.map((name, index) => [name, `found ${index + 1}${index === 3 ? ' or more hops' : index ? ' hops' : ' hop'} away`]), ['faint', 'linked']]
-      : now.overlay === 'gossipsub' ? [['accent', 'has the message'], ['faint', 'mesh'], ['warm', 'negative score']]
-        : [...HOPS.map((name, index) => [name, `has it after ${index + 1}${index === 3 ? ' or more hops' : index ? ' hops' : ' hop'}`]), ['faint', 'linked']];
-  $('legend').replaceChildren(...entries.map(([name, text]) => {
-    const made = element('span');
-    const key = element('i', '', 'key');
-    key.style.background = colour(name);
-    made.append(...(text.startsWith('◆') ? [] : [key]), text);
-    return made;
-  }));
+  const hops = hopsAlike(Array.from({ length: deepest }, (none, index) => index + 1)).map(({ name, style }) => [style, name]);
+  const entries = [
+    ...now.overlay === 'napster' ? [[hopColour(1), 'asks the server'], [hopColour(2), 'has what was looked for']] : hops,
+    [colour('faint'), now.overlay !== 'napster' ? searching() || files() ? 'has not answered' : 'not yet' : serverLives() ? 'logged in at the server' : 'knows nobody to ask'],
+    ...now.overlay === 'gossipsub' ? [[colour('warm'), 'negative score']] : [],
+    ...searching() ? [[colour('warm'), 'the key', 'diamond']] : [],
+    ...now.peers.some(peer => peer[2]) ? [[colour('bad'), 'hostile', '']] : [],
+    ...known.size > now.peers.filter(peer => peer[0] !== SERVER).length ? [[colour('dim'), 'dead', 'cross']] : [],
+  ];
+  if (String(entries) !== legendTold) {
+    legendTold = String(entries);
+    $('legend').replaceChildren(...entries.map(([style, text, shape = 'round']) => {
+      const made = element('span', text);
+      const key = element('i', '', 'key ' + shape);
+      key.style.background = style;
+      made.prepend(key);
+      return made;
+    }));
+  }
 }
 
 const fillSteps = whileOpen($('steps'), () => {
@@ -334,10 +364,19 @@ function drawRounds() {
   const told = now.rounds.length ? `${now.rounds.at(-1)[0]}` : '';
   if (told !== roundsTold) {
     roundsTold = told;
-    $('rounds').replaceChildren(table('Latest first', [
+    const rounds = now.rounds.toReversed();
+    const made = table('Finished; reached of what could be', [
       ['round', round => round[0], true], ['reached', round => `${round[5]} of ${round[4]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['hops', round => round[6], true]]),
-      ['messages', round => round[9], true], ['last ms', round => round[8] == null ? '–' : Math.round(round[8]), true], ['before it', round => round[1]],
-    ], now.rounds.toReversed()));
+      ['messages', round => round[9], true], ['last ms', round => round[8] == null ? '–' : Math.round(round[8]), true],
+    ], rounds);
+    // What happened before a round stands below it.
+    [...made.tBodies[0].rows].forEach((row, index) => {
+      if (rounds[index][1]) {
+        const cell = made.tBodies[0].insertRow(row.sectionRowIndex + 1).insertCell();
+        Object.assign(cell, { colSpan: row.cells.length, className: 'happened', textContent: rounds[index][1] });
+      }
+    });
+    $('rounds').replaceChildren(made);
   }
 }
 
@@ -355,6 +394,19 @@ function draw() {
 
 // ---- what comes in, and what is asked for
 
+/** Where peers stand by their numbers, the dead move along when others join. */
+function remember() {
+  const living = now.peers.filter(([, place]) => place !== null);
+  const [last, lastPlace] = living.at(-1) ?? [0, 0];
+  if (!searching() && last > 0) {
+    known.forEach((place, number) => known.set(number, number * lastPlace / last));
+  }
+  living.forEach(([number, place]) => known.set(number, place));
+  const alive = new Set(living.map(([number]) => number));
+  [...known.keys()].filter(number => !alive.has(number)).slice(0, -NUMBERED_MAX).forEach(number => known.delete(number));
+  deepest = now.walks.reduce((most, walk) => walk.steps.reduce((hops, step) => Math.max(hops, step[3]), most), deepest);
+}
+
 function take(event) {
   if (event.type !== 'overlay') {
     location.reload(); // A testbed has taken its place, which has a page of its own.
@@ -366,10 +418,14 @@ function take(event) {
     chosen = 0;
     slow = null;
   }
-  if (before?.overlay !== now.overlay || now.overlay === 'napster') {
-    legend();
+  const anew = before?.scenario !== now.scenario || now.timeMs < before.timeMs;
+  if (anew || before.overlay !== now.overlay) {
+    known.clear();
+    deepest = 1;
   }
-  if (before?.scenario !== now.scenario) {
+  remember();
+  legend();
+  if (anew) {
     $('learn').hidden = !now.scenario;
     begun(now.scenario);
   }
@@ -433,6 +489,28 @@ $('form').addEventListener('submit', event => {
   }
 });
 
+/** Both pictures as they are now, a file each. */
+function save(asText) {
+  for (const [id, paint] of now ? [['ring', drawRing], ['way', drawWay]] : []) {
+    const { clientWidth: width, clientHeight: height } = $(id);
+    const name = `starling-${now.overlay}-${id}-${(now.timeMs / 1000).toFixed(1)}s`;
+    const [fine, context] = asText ? [null, new SvgContext(width, height, colour('ground'))] : fineCanvas(width, height, colour('ground'));
+    context.setTransform(2, 0, 0, 2, 0, 0);
+    paint(...shown(), surface(context, width, height));
+    if (asText) {
+      download(name + '.svg', context.toString(), 'image/svg+xml');
+    } else {
+      fine.toBlob(blob => download(name + '.png', blob), 'image/png');
+    }
+  }
+}
+
+const fullScreen = fullScreenSwitch(draw);
+$('hall').addEventListener('click', () => $('dialog-hall').showModal());
+$('full').addEventListener('click', () => { $('dialog-hall').close(); fullScreen(); });
+$('save-svg').addEventListener('click', () => save(true));
+$('save-png').addEventListener('click', () => save(false));
+
 function otherTheme() {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
   localStorage.setItem('starling-theme', other);
@@ -445,13 +523,15 @@ function otherTheme() {
 
 $('theme').addEventListener('click', otherTheme);
 document.addEventListener('keydown', event => {
-  if (event.ctrlKey || event.metaKey || event.altKey || event.target !== document.body) {
+  if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, dialog')) {
     return;
   }
   if (event.key === 'l' && !$('learn').hidden) {
     choose();
   } else if (event.key === 't') {
     otherTheme();
+  } else if (event.key === 'f') {
+    fullScreen();
   }
 });
 addEventListener('resize', draw);
@@ -479,5 +559,5 @@ $('ring').addEventListener('pointermove', event => {
 
 follow(take, state => {
   $('connection').className = state === 'on' ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', off: 'ended or out of reach', refused: 'wrong token: open the printed address' }[state];
+  $('connection').textContent = { on: 'live', off: 'reconnecting', ended: 'the testbed has ended', refused: 'wrong token: open the printed address' }[state];
 });

@@ -156,3 +156,10 @@ export function inRows(count) {
     }
   };
 }
+
+/** From a point to the nearest one between two others. */
+export function distanceToLine(px, py, x1, y1, x2, y2) {
+  const length = (x2 - x1) ** 2 + (y2 - y1) ** 2;
+  const share = length ? Math.max(0, Math.min(1, ((px - x1) * (x2 - x1) + (py - y1) * (y2 - y1)) / length)) : 0;
+  return Math.hypot(px - x1 - share * (x2 - x1), py - y1 - share * (y2 - y1));
+}

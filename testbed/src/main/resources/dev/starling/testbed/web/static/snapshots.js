@@ -71,6 +71,7 @@ function detail() {
   const moving = snapshot.channels.reduce((sum, channel) => sum + channel[3], 0);
   parts.push(
     element('p', `${states} held by peers and ${moving} on the way make ${states + moving}.`),
+    element('p', 'Peers pay each other tokens all the time, so that there is something to count: none may be missing, and none may be there twice.', 'note'),
     table('States of the peers', [
       ['peer', row => row[0], true], ['recorded at', row => seconds(row[1]), true], ['holds tokens', row => row[3], true], ['late', row => row[4] ? 'late' : '']], snapshot.processes),
     table('Channels with something on the way', [

@@ -7,7 +7,7 @@ import { events, read } from './log.js';
 import { hops } from './spread.js';
 import { table, whileOpen } from './tables.js';
 import { select } from './network.js';
-import { inRows } from './picture.js';
+import { inRows, distanceToLine } from './picture.js';
 import { load as loadSnapshots, latest } from './snapshots.js';
 
 const $ = id => document.getElementById(id);
@@ -42,10 +42,7 @@ async function loadMore() {
 }
 
 function offerKinds() {
-  const select = $('st-kind');
-  for (const kind of events.kinds.slice(select.options.length - 1)) {
-    select.add(new Option(kind, kind));
-  }
+  events.kinds.slice($('st-kind').options.length - 1).forEach(kind => $('st-kind').add(new Option(kind, kind)));
 }
 
 function offerCuts() {
@@ -470,7 +467,7 @@ function nearest(event) {
     if (from === undefined || to === undefined || events.state[i] === SENT || !wanted(i, only)) {
       continue;
     }
-    const d = segment(event.offsetX, event.offsetY, x(events.sent[i]), y(from), x(events.end[i]), y(to));
+    const d = distanceToLine(event.offsetX, event.offsetY, x(events.sent[i]), y(from), x(events.end[i]), y(to));
     if (d < distance) {
       distance = d;
       best = i;
@@ -491,12 +488,6 @@ function hover(event) {
   }
 }
 
-function segment(px, py, x1, y1, x2, y2) {
-  const length = (x2 - x1) ** 2 + (y2 - y1) ** 2;
-  const share = length ? Math.max(0, Math.min(1, ((px - x1) * (x2 - x1) + (py - y1) * (y2 - y1)) / length)) : 0;
-  return Math.hypot(px - x1 - share * (x2 - x1), py - y1 - share * (y2 - y1));
-}
-
 export function all() {
   if (events.size) {
     t0 = events.sent[0];
@@ -509,7 +500,9 @@ $('st-fit').addEventListener('click', () => { stopFollowing(); all(); });
 $('st-in').addEventListener('click', () => { stopFollowing(); zoomBy(.6); });
 $('st-out').addEventListener('click', () => { stopFollowing(); zoomBy(1.6); });
 $('st-kind').addEventListener('change', () => { dirty = true; });
-$('st-cut').addEventListener('change', () => {
+$('st-cut').addEventListener('change', showCut);
+
+function showCut() {
   own = null;
   const snapshot = chosenSnapshot();
   if ($('st-cut').value) {
@@ -522,7 +515,16 @@ $('st-cut').addEventListener('change', () => {
     t1 = high + margin;
   }
   dirty = true;
-});
+}
+
+/** Chooses the latest snapshot as the cut, where there is one. */
+export async function showLatestCut() {
+  await loadSnapshots().then(offerCuts, () => {});
+  if (latest().length) {
+    $('st-cut').value = 's' + latest()[0].id;
+    showCut();
+  }
+}
 
 const fillTable = whileOpen($('st-table'), () => {
   const begin = events.at(t0);
@@ -568,7 +570,7 @@ onChange((what, messages, obeyed) => {
   if (what.has('nodes') || what.has('all')) {
     makeLanes();
   }
-  if (what.has('theme') || what.has('selection') || what.has('cut') || what.has('kinds') || what.has('spread') || what.has('past')) {
+  if (what.has('theme') || what.has('selection') || what.has('chosen') || what.has('cut') || what.has('kinds') || what.has('spread') || what.has('past')) {
     dirty = true;
   }
   if (shown && performance.now() - last > 450) {

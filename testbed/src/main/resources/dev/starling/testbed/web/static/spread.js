@@ -2,20 +2,27 @@
 // beside it says how many have it.
 import { store, live, onChange, changed, millis } from './store.js';
 import { get, look, post } from './api.js';
-import { element } from './tables.js';
 import { colour } from './colours.js';
+import { landsAt } from './flights.js';
 
 const $ = id => document.getElementById(id);
 const ASK_MS = 300;
+const ASK_COST = 4; // The way of a message to thousands is asked for less often: a quarter of the time at most.
+const REVEAL_MS = 60;
+const POINTS_MAX = 300;
 const SLOW = 0.1;
 const HEALING = 0.3;
 const WATCH_MS = 30_000;
 /** After so long a message that still goes on goes on more quickly, and one that has reached nobody else is over. */
 const LONG_MS = 8_000;
 const QUIET_MS = 4_000;
-let followed = null; // {id, from, publishedNs, hops: peer → {from, hop, atNs}, begun, over}
+let followed = null; // {id, from, publishedNs, hops: peer → {from, hop, atNs, seenMs, seen}, begun, over}
 let before = null; // The speed that comes back afterwards.
 let slowed = null; // The one that was set for eyes to follow.
+let heldBack = false; // What is published next is chosen by whoever plays it again.
+let revealing;
+
+export const isFollowing = () => followed !== null;
 
 /** Time passes for the reader's eyes: no command of a person, so that no log tells of it. */
 async function pace(speed) {
@@ -36,8 +43,14 @@ export function hopOf(number) {
   return number === followed.from ? 'publisher' : hop && by(hop) ? 'hop ' + hop.hop : followed.there.has(number) ? 'not yet' : 'came later';
 }
 
-/** Whether it had come by the time that is shown. */
-const by = hop => !store.past || hop.atNs <= store.timeNs;
+/** Whether it had come by the time that is shown; in the present, whether its dot has landed. */
+const by = hop => store.past ? hop.atNs <= store.timeNs : hop.seen;
+const unseen = () => followed ? [...followed.hops.values()].some(hop => !hop.seen) : false;
+
+/** Real time cannot be slowed: what is published from now on is not shown at once, or is again. */
+export function holdBack(on) {
+  heldBack = on;
+}
 
 /** From whom to whom the message has gone. */
 export const way = () => followed ? [...followed.hops].filter(([, hop]) => hop.from != null && by(hop)).map(([peer, hop]) => [hop.from, peer]) : [];
@@ -69,10 +82,10 @@ export async function beforehand(line) {
   }
 }
 
-/** Until time passes as before. */
+/** Until time passes as before, and the picture has caught up. */
 export async function seen() {
   const since = performance.now();
-  while (before !== null && performance.now() - since < WATCH_MS) {
+  while ((before !== null || unseen()) && performance.now() - since < WATCH_MS) {
     await new Promise(resolve => setTimeout(resolve, 100));
   }
 }
@@ -95,13 +108,16 @@ export function choose(id) {
   store.message = id;
   look({ trace: id });
   const item = live.items.get(id);
-  followed = item ? { ...item, hops: new Map(), there: new Set(live.peers.keys()), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, asked: 0 } : null;
-  $('spread').hidden = !item;
+  followed = item ? { ...item, hops: new Map(), there: thereAt(item.publishedNs), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, nextMs: 0 } : null;
+  draw();
   changed('spread', 'message');
   if (item) {
     ask();
   }
 }
+
+/** Those who have died since were there, too. */
+const thereAt = timeNs => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > timeNs).map(([number]) => number)]);
 
 export function stop() {
   choose(null);
@@ -116,31 +132,43 @@ const isTold = item => [...followed.hops.keys()].filter(peer => peer >= 0).lengt
 
 async function ask() {
   const now = followed;
-  now.asked = performance.now();
+  const askedMs = performance.now();
   const item = live.items.get(now.id);
   if (!item) {
     stop();
     return;
   }
-  if (now.had !== item.delivered) {
-    now.had = item.delivered;
-    now.newsMs = Math.max(now.newsMs, now.asked);
-  }
-  try {
-    const { spans } = await get('/api/trace/' + encodeURIComponent(now.id));
-    if (followed === now) {
-      take(now, spans);
+  now.nextMs = Infinity;
+  if (now.had !== item.delivered || !isTold(item)) {
+    now.newsMs = now.had === item.delivered ? now.newsMs : Math.max(now.newsMs, askedMs);
+    try {
+      take(now, item, (await get('/api/trace/' + encodeURIComponent(now.id))).spans);
+    } catch {
+      // It has not gone anywhere yet, or so long ago that its way is forgotten.
     }
-  } catch {
-    // It has not gone anywhere yet.
+    now.had = item.delivered;
   }
+  now.nextMs = askedMs + Math.max(ASK_MS, ASK_COST * (performance.now() - askedMs));
   if (followed === now) {
     now.over = item.delivered >= item.of && isTold(item) || isLong(now);
-    draw();
     if (now.over) {
       goOn();
     }
+    reveal(true);
+  }
+}
+
+/** Peers whose dots have landed take their colour, and the words and the curve count them: all three say the same. */
+function reveal(anyway = false) {
+  clearTimeout(revealing);
+  const due = [...followed?.hops.values() ?? []].filter(hop => !hop.seen && hop.seenMs <= performance.now());
+  due.forEach(hop => { hop.seen = true; });
+  if (due.length || anyway) {
+    draw();
     changed('spread');
+  }
+  if (unseen()) {
+    revealing = setTimeout(reveal, REVEAL_MS * Math.max(1, followed.hops.size / 500));
   }
 }
 
@@ -154,43 +182,63 @@ function isLong(now) {
   return ms - now.newsMs > QUIET_MS || ms - now.begun > WATCH_MS;
 }
 
-function take(now, spans) {
+/** Of those who have it only as many as the item has counted: of the others the page has not been told yet. */
+function take(now, item, spans) {
   const byId = new Map(spans.map(span => [span.id, span]));
   const depth = span => {
     let hops = 0;
-    // A seed that only relays is on the way, and no hop of its own.
-    for (let each = span; byId.has(each.parent) && hops < 1000; each = byId.get(each.parent)) {
+    for (let each = span; byId.has(each.parent) && hops < 10_000; each = byId.get(each.parent)) {
       hops++;
     }
     return hops;
   };
-  now.hops = new Map(spans.filter(span => byId.has(span.parent))
-    .map(span => [span.peer, { from: byId.get(span.parent).peer, hop: depth(span), sentNs: span.startNs, atNs: span.startNs + span.durationNs }]));
+  const end = span => span.startNs + span.durationNs;
+  const known = now.hops;
+  let room = item.delivered + item.later;
+  now.hops = new Map();
+  for (const span of spans.filter(each => byId.has(each.parent)).sort((one, other) => end(one) - end(other))) {
+    if (span.peer < 0 || room-- > 0) {
+      const from = byId.get(span.parent).peer;
+      const { seen = false, seenMs = Math.max(landsAt(span.peer) ?? 0, now.hops.get(from)?.seenMs ?? 0) } = known.get(span.peer) ?? {};
+      now.hops.set(span.peer, { from, hop: depth(span), sentNs: span.startNs, atNs: end(span), seen, seenMs });
+    }
+  }
 }
 
-/** The curve: how many have it, over time. */
+/** The words and the curve: how many have it, over time. */
 function draw() {
-  const item = store.items.get(followed.id);
+  const item = followed && store.items.get(followed.id);
   $('spread').hidden = !item;
   if (!item) {
-    return; // It is shown before it was published.
+    return; // There is none, or a time before it was published is shown.
   }
   const reached = [...followed.hops].filter(([peer]) => peer >= 0).map(([, hop]) => hop);
+  const come = reached.filter(by);
   const after = hop => (hop.atNs - item.publishedNs) / 1e6;
-  const times = reached.filter(by).map(after).sort((a, b) => a - b);
-  const last = times.at(-1) ?? 0;
-  const [width, height] = [210, 74];
-  const x = d3.scaleLinear([0, Math.max(.001, d3.max(reached, after) ?? 1)], [4, width - 4]);
-  const y = d3.scaleLinear([0, Math.max(1, item.of)], [height - 4, 4]);
-  const svg = d3.create('svg').attr('viewBox', `0 0 ${width} ${height}`).attr('role', 'img')
-    .attr('aria-label', `${item.delivered} of ${item.of} have it after ${millis(last)}`);
-  svg.append('path').attr('fill', 'none').attr('stroke', colour('line')).attr('d', `M4 ${y(item.of)}H${width - 4}`);
+  // Newcomers, who are not counted, hear of it last.
+  const count = store.past ? item.delivered : Math.max(0, Math.min(followed.had, Math.max(followed.had, reached.length) - (reached.length - come.length)));
+  const times = come.map(after).sort((a, b) => a - b).slice(0, count);
+  const whole = count > 0 && times.length === count;
+  const deepest = d3.max(come, hop => hop.hop);
+  $('spread-text').textContent = `“${item.text.slice(0, 60)}” has reached ${count} of ${item.of}`
+    + (whole ? ` after ${millis(times.at(-1))}, over ${deepest === 1 ? 'one hop' : `up to ${deepest} hops`}` : '');
+  $('spread-curve').replaceChildren(curve(times, item.of, d3.max(reached.slice(0, live.items.get(item.id)?.delivered), after) ?? 0));
+}
+
+function curve(times, of, lastMs) {
+  const [width, height] = [190, 92];
+  const x = d3.scaleLinear([0, Math.max(.001, lastMs)], [4, width - 4]);
+  const y = d3.scaleLinear([0, Math.max(1, of)], [height - 16, 15]);
+  const svg = d3.create('svg').attr('viewBox', `0 0 ${width} ${height}`).attr('role', 'img').attr('aria-label', 'How many have it, over time');
+  const every = Math.ceil(times.length / POINTS_MAX);
+  const points = times.map((time, index) => [x(time), y(index + 1)]).filter((point, index) => (times.length - 1 - index) % every === 0);
+  svg.append('path').attr('fill', 'none').attr('stroke', colour('line')).attr('d', `M4 ${y(of)}H${width - 4}M4 ${y(0)}H${width - 4}`);
   svg.append('path').attr('fill', 'none').attr('stroke', colour('accent')).attr('stroke-width', 2.2)
-    .attr('d', d3.line().curve(d3.curveStepAfter)([[x(0), y(0)], ...times.map((time, index) => [x(time), y(index + 1)])]));
-  const told = followed.over || isTold(item);
-  $('spread-text').textContent = `“${item.text.slice(0, 60)}” has reached ${item.delivered} of ${item.of}`
-    + (last && told ? ` after ${millis(last)}` : '') + (times.length && told ? `, over up to ${d3.max(reached.filter(by), hop => hop.hop)} hops` : '');
-  $('spread-curve').replaceChildren(svg.node());
+    .attr('d', d3.line().curve(d3.curveStepAfter)([[x(0), y(0)], ...points]));
+  for (const [text, left, top, anchor] of [[`all ${of}`, 4, 10, 'start'], ['0', 4, height - 3, 'start'], [lastMs ? millis(lastMs) : '', width - 4, height - 3, 'end']]) {
+    svg.append('text').attr('x', left).attr('y', top).attr('text-anchor', anchor).text(text);
+  }
+  return svg.node();
 }
 
 $('spread-end').addEventListener('click', stop);
@@ -199,18 +247,17 @@ $('watch').addEventListener('change', () => { if (!$('watch').checked) { stop();
 onChange(what => {
   if (what.has('all')) {
     followed = before = store.message = null;
-    $('spread').hidden = true;
-    $('spread-curve').replaceChildren(element('span'));
+    draw();
     return;
   }
-  if (what.has('published') && $('watch').checked) {
+  if (what.has('published') && $('watch').checked && !heldBack) {
     choose([...store.items.keys()].at(-1));
   }
   if (followed && what.has('past')) {
     draw();
   }
   // One that was over goes on when it reaches somebody after all.
-  if (followed && (!followed.over || live.items.get(followed.id)?.delivered !== followed.had) && performance.now() - followed.asked > ASK_MS) {
+  if (followed && (!followed.over || live.items.get(followed.id)?.delivered !== followed.had) && performance.now() >= followed.nextMs) {
     ask();
   }
 });

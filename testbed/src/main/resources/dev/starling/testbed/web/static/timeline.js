@@ -12,7 +12,7 @@ const WATCHED_S = 6; // So long the way of a message is to last.
 const BEFORE_NS = 2e6;
 const FAULTS = /^(kill|cut|partition|loss|latency)\b/;
 const HEALING = /^(heal|add|topology)\b/;
-let playing = null; // {wallMs}
+let playing = null; // {wallMs, untilNs}
 let toldMs = 0;
 let wanted = null; // What is to be shown as soon as the log has been read.
 let drawnKey = '';
@@ -37,6 +37,7 @@ export async function goTo(timeNs) {
     }
   }
   at(wanted);
+  remember();
 }
 
 function at(timeNs) {
@@ -85,22 +86,22 @@ export function play() {
   }
 }
 
-function begin() {
+function begin(untilNs = Infinity) {
   if (store.past) {
-    playing = { wallMs: performance.now() };
+    playing = { wallMs: performance.now(), untilNs };
     show();
   }
 }
 
-/** The way of a message from its beginning, so slowly that eyes can follow: on sockets it takes a few milliseconds. */
-export async function again(item) {
+/** The way of a message from its beginning, so slowly that eyes can follow: on sockets it takes a few milliseconds. With {@code once} the present follows. */
+export async function again(item, once = false) {
   choose(item.id);
   const slow = (item.max ?? 100) / 1000 / WATCHED_S;
   const speeds = [...$('tl-speed').options].map(option => Number(option.value));
   $('tl-speed').value = String(speeds.reduce((best, speed) => Math.abs(Math.log(speed / slow)) < Math.abs(Math.log(best / slow)) ? speed : best));
   playing = null;
   await goTo(item.publishedNs - BEFORE_NS * Math.min(1, slow * 10));
-  begin();
+  begin(once ? item.publishedNs + 1.1e6 * (item.max ?? 0) : Infinity);
 }
 
 function frame(wallMs) {
@@ -111,7 +112,7 @@ function frame(wallMs) {
     const passed = Math.max(0, wallMs - playing.wallMs) * 1e6 * Number($('tl-speed').value);
     playing.wallMs = Math.max(wallMs, playing.wallMs);
     const time = store.timeNs + passed;
-    if (time >= end()) {
+    if (time >= Math.min(end(), playing.untilNs)) {
       now();
     } else if (wallMs - toldMs > AT_ONCE_MS) {
       at(time);
@@ -127,7 +128,7 @@ function frame(wallMs) {
 
 /** What people did and what was published, with the time at which it began. */
 function marks() {
-  const asked = live.controls.filter(control => control.ok && !/^(publish|ping|snapshot|step|speed|pause|resume)\b/.test(control.command))
+  const asked = live.controls.filter(control => control.ok && !/^(publish|step|speed|pause|resume)\b/.test(control.command))
     .map(({ timeNs, command }) => ({ timeNs, text: command, colour: FAULTS.test(command) ? 'bad' : HEALING.test(command) ? 'good' : 'dim' }));
   const published = [...live.items.values()].map(item => ({ timeNs: item.publishedNs, text: `publish ${item.from} ${item.text}`, colour: 'warm', item }));
   return [...asked, ...published].filter(mark => mark.timeNs >= live.sinceNs).sort((a, b) => a.timeNs - b.timeNs);
@@ -150,7 +151,7 @@ function visit(mark) {
   if (mark.item) {
     choose(mark.item.id);
   }
-  goTo(mark.timeNs).then(remember);
+  goTo(mark.timeNs);
 }
 
 const remember = () => look({ time: store.past ? (store.timeNs / 1e9).toFixed(9) : null });
@@ -211,7 +212,7 @@ slider.addEventListener('keydown', event => {
   if (step) {
     event.preventDefault();
     playing = null;
-    goTo(store.timeNs + step * 1e8 * Number($('tl-speed').value)).then(remember);
+    goTo(store.timeNs + step * 1e8 * Number($('tl-speed').value));
   }
 });
 $('tl-play').addEventListener('click', play);

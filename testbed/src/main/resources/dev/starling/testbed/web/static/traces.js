@@ -7,7 +7,6 @@ import { table, element } from './tables.js';
 const $ = id => document.getElementById(id);
 const BARS_MAX = 400;
 const TREE_MAX = 500;
-const LEFT = 186; // Where bars begin, behind their labels.
 /** What peers do by themselves, many times over: a line for all of them. */
 const FOLDED = { PING: 'pings', dial: 'connections', negotiate: 'agreements on a protocol' };
 let chosen = null;
@@ -98,11 +97,11 @@ function draw(spans) {
 /** Seeds have numbers below zero, which say nothing to people. */
 const what = node => node.data.name.replace(/-\d+/g, seed => nameOf(Number(seed)));
 
-const label = node => `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}`.slice(0, Math.floor((LEFT - 9 * Math.min(node.depth, 8)) / 6.2));
+const label = (node, left) => `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}`.slice(0, Math.floor((left - 9 * Math.min(node.depth, 8)) / 6.2));
 
 function waterfall(ordered, start, end, width) {
   const rows = ordered.slice(0, BARS_MAX);
-  const left = LEFT;
+  const left = width > 600 ? 240 : 186; // Where bars begin, behind their labels.
   const x = d3.scaleLinear([0, Math.max(1e-6, (end - start) / 1e6)], [left, width - 70]);
   const svg = d3.create('svg').attr('class', 'bars').attr('role', 'img').attr('aria-label', 'Waterfall; the table below has the same')
     .attr('width', width).attr('height', 30 + rows.length * 19);
@@ -111,7 +110,7 @@ function waterfall(ordered, start, end, width) {
     svg.append('text').attr('class', 'dim').attr('x', x(tick)).attr('y', 13).attr('text-anchor', 'middle').text(tick + ' ms');
   }
   const row = svg.selectAll('g').data(rows).join('g').attr('transform', (node, index) => `translate(0 ${26 + index * 19})`);
-  row.append('text').attr('x', node => Math.min(node.depth, 8) * 9).attr('y', 12).text(label);
+  row.append('text').attr('x', node => Math.min(node.depth, 8) * 9).attr('y', 12).text(node => label(node, left));
   row.append('rect').attr('class', node => node.data.failed ? 'span bad' : 'span').attr('rx', 3).attr('y', 3).attr('height', 11)
     .attr('x', node => x((node.data.startNs - start) / 1e6))
     .attr('width', node => Math.max(2, x(node.data.durationNs / 1e6) - x(0)));

@@ -1,18 +1,32 @@
 // What a peer is in the picture: a word of the legend, and its colour.
-import { store, health } from './store.js';
+import { store, health, onChange, changed } from './store.js';
 import { colour, hopColour } from './colours.js';
-import { hopOf } from './spread.js';
+import { hopOf, isFollowing, stop } from './spread.js';
 
 const NAT = { '-': 'faint', public: 'good', UNRESTRICTED: 'good', STATIC: 'blue', EASY: 'warm', HARD: 'bad', UNREACHABLE: 'bad' };
 const HEALTH = { healthy: 'accent', 'waiting for a message': 'warm', 'a link cut': 'violet', isolated: 'bad', seed: 'blue' };
 const PARTS = ['accent', 'warm', 'violet', 'blue', 'bad', 'good'];
+
+const select = document.getElementById('colour');
+let by = select.value; // What colours say while no message is followed.
+
+select.addEventListener('change', () => {
+  by = select.value;
+  stop();
+  changed('colour');
+});
+onChange(what => {
+  if (what.has('message') || what.has('all')) {
+    select.value = isFollowing() ? 'hop' : by;
+  }
+});
 
 export function wordOf(node) {
   const hop = hopOf(node.number);
   if (hop) {
     return hop;
   }
-  switch (document.getElementById('colour').value) {
+  switch (by) {
     case 'role': return node.role;
     case 'nat': return node.nat === '-' ? 'not asked for' : node.nat;
     case 'part': return 'part ' + (store.parts.get(node.number) ?? 0);
@@ -27,7 +41,7 @@ export function colourOf(word) {
   }
   const degree = { 'no link': 'bad', '1–2 links': 'warm', '3–7 links': 'accent', '8 links or more': 'blue' };
   const name = word.startsWith('part ') ? PARTS[Number(word.slice(5)) % PARTS.length]
-    : degree[word] ?? HEALTH[word] ?? { peer: 'accent', publisher: 'text', 'not yet': 'faint', 'came later': 'dim' }[word]
+    : degree[word] ?? HEALTH[word] ?? { peer: 'accent', publisher: 'text', 'not yet': 'idle', 'came later': 'dim', dead: 'dim' }[word]
       ?? NAT[word] ?? Object.entries(NAT).find(([key]) => word.toUpperCase().includes(key))?.[1] ?? 'faint';
   return colour(name);
 }

@@ -1,0 +1,109 @@
+// Messages on their way through the picture of the network, as dots; a lost one ends halfway with a cross.
+import { store } from './store.js';
+import { colour, kindColour } from './colours.js';
+import { hidden } from './kinds.js';
+import { flightsAt } from './past.js';
+
+const FLIGHTS_MAX = 1500;
+const CARRIERS = new Set(['PUBLISH', 'MESSAGE']);
+let flying = [];
+const landing = new Map(); // number → when the next dot with something published comes there.
+
+/** When a peer is reached by the dot that brings it something published; undefined where none is on its way. */
+export const landsAt = number => landing.get(number);
+
+export const inFlight = () => flying.length;
+
+export function forgetFlights() {
+  flying = [];
+  landing.clear();
+}
+
+/** The testbed tells of a message when it has arrived; its dot takes long enough to be seen. */
+export function fly(messages) {
+  const now = performance.now();
+  const speed = Number.isFinite(store.clock.speed) ? store.clock.speed : 50;
+  for (const [from, to, kind, sentNs, endNs, lost] of messages) {
+    if (flying.length > FLIGHTS_MAX) {
+      return;
+    }
+    if (hidden(kind) && !lost) {
+      continue;
+    }
+    const length = Math.max(380, Math.min(1500, (endNs - sentNs) / 1e6 / speed));
+    const begin = now + Math.random() * 100;
+    flying.push({ from, to, kind, lost, begin, end: begin + length });
+    if (!lost && CARRIERS.has(kind) && !landing.has(to)) {
+      landing.set(to, begin + length);
+    }
+  }
+}
+
+/** The peers whose dots have landed by now, each once. */
+export function land(now) {
+  const landed = [];
+  for (const [number, end] of landing) {
+    if (end <= now) {
+      landing.delete(number);
+      landed.push(number);
+    }
+  }
+  return landed;
+}
+
+/** Those of the moment that is shown, each with the share of its way that it has gone. */
+export function flightsShown(now) {
+  if (store.past) {
+    flying = [];
+    return flightsAt(store.timeNs, FLIGHTS_MAX).filter(flight => flight.lost || !hidden(flight.kind));
+  }
+  flying = flying.filter(flight => now < flight.end);
+  flying.forEach(flight => { flight.share = (now - flight.begin) / (flight.end - flight.begin); });
+  return flying.filter(flight => flight.share >= 0);
+}
+
+/** In a crowd: specks, which cost a browser that draws in software a tenth of what dots with tails do. */
+export function paintSpecks(context, screen, flights) {
+  for (const [style, some] of d3.group(flights, flight => flight.lost ? colour('bad') : kindColour(flight.kind))) {
+    context.fillStyle = style;
+    for (const { from, to, lost, share } of some) {
+      const [one, other] = [screen(from), screen(to)];
+      if (one && other) {
+        const way = lost ? Math.min(share, .5) : share;
+        context.fillRect(Math.round(one.x + (other.x - one.x) * way) - 2, Math.round(one.y + (other.y - one.y) * way) - 2, 4, 4);
+      }
+    }
+  }
+}
+
+export function paintDots(context, screen, flights) {
+  context.lineWidth = 1.6;
+  for (const flight of flights) {
+    const [one, other] = [screen(flight.from), screen(flight.to)];
+    if (one && other) {
+      paintDot(context, one, other, flight);
+    }
+  }
+  context.globalAlpha = 1;
+}
+
+function paintDot(context, one, other, { kind, lost, share }) {
+  const way = lost ? Math.min(share, .5) : share;
+  const x = one.x + (other.x - one.x) * way;
+  const y = one.y + (other.y - one.y) * way;
+  context.globalAlpha = lost && share > .5 ? 2 * (1 - share) : Math.min(1, 4 * (1 - share) + .2);
+  context.strokeStyle = context.fillStyle = lost ? colour('bad') : kindColour(kind);
+  const back = Math.max(0, way - .12);
+  context.beginPath();
+  context.moveTo(one.x + (other.x - one.x) * back, one.y + (other.y - one.y) * back);
+  context.lineTo(x, y);
+  context.stroke();
+  context.beginPath();
+  if (lost && share > .5) {
+    context.moveTo(x - 5, y - 5); context.lineTo(x + 5, y + 5); context.moveTo(x + 5, y - 5); context.lineTo(x - 5, y + 5);
+    context.stroke();
+  } else {
+    context.arc(x, y, 3.2, 0, 2 * Math.PI);
+    context.fill();
+  }
+}

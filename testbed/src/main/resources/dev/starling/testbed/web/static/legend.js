@@ -1,0 +1,52 @@
+// What the colours of peers say, and how many have each: beside the picture, and in pictures to keep.
+import { colour, hopsAlike } from './colours.js';
+import { colourOf } from './words.js';
+import { element } from './tables.js';
+
+const FIRST = ['publisher', 'hop', 'not', 'came'];
+let entries = []; // {name, count, style}
+let told = '';
+
+const rank = ({ name }) => (FIRST.indexOf(name.split(' ')[0]) + 1 || 5) + (name === 'seed' ? 1 : name === 'dead' ? 2 : 0);
+
+/** @param counts how many peers there are of each word */
+export function showLegend(counts) {
+  const hops = new Map();
+  entries = [];
+  for (const [name, count] of counts) {
+    if (name.startsWith('hop ')) {
+      hops.set(Number(name.slice(4)), count);
+    } else {
+      entries.push({ name, count, style: colourOf(name) });
+    }
+  }
+  entries.push(...hopsAlike([...hops.keys()]).map(({ name, style, alike }) => ({ name, style, count: d3.sum(alike, hop => hops.get(hop)) })));
+  entries.sort((one, other) => rank(one) - rank(other) || one.name.localeCompare(other.name, 'en', { numeric: true }));
+  const now = JSON.stringify(entries);
+  if (now !== told) {
+    told = now;
+    document.getElementById('legend').replaceChildren(...entries.map(line));
+  }
+}
+
+function line({ name, count, style }) {
+  const key = element('i', '', `key ${{ seed: 'diamond', dead: 'cross' }[name] ?? 'round'}`);
+  key.style.background = style;
+  const made = element('span');
+  made.append(key, `${name}: ${count}`);
+  return made;
+}
+
+/** From that place downwards. */
+export function paintLegend(context, x, y) {
+  context.font = '13px system-ui, sans-serif';
+  context.textAlign = 'left';
+  entries.forEach(({ name, count, style }, row) => {
+    context.fillStyle = style;
+    context.beginPath();
+    context.arc(x + 5, y + 19 * row - 4, 5, 0, 2 * Math.PI);
+    context.fill();
+    context.fillStyle = colour('text');
+    context.fillText(`${name}: ${count}`, x + 16, y + 19 * row);
+  });
+}

@@ -1,0 +1,170 @@
+// How links, peers and the dead look. A scene is {screen(number), width, height, scale, hall, seeds}; large crowds are drawn
+// with hairlines and squares, as wide lines and circles are what a browser that draws in software is slow at.
+import { store, nameOf } from './store.js';
+import { colour } from './colours.js';
+import { colourOf } from './words.js';
+
+const CUTS_MAX = 150;
+/** From so many peers on nobody looks at a single one. */
+export const CROWD = 300;
+/** Below this radius a circle is not told from a square. */
+const ROUND = 2.5;
+
+export const letters = ({ hall }, size, weight = '') => `${weight} ${hall ? 1.8 * size : size}px system-ui, sans-serif`.trim();
+
+/** The layout keeps few peers so far apart that they never touch. */
+export function radius({ scale, hall }) {
+  const most = hall ? 24 : 13;
+  const count = store.peers.size;
+  return Math.max(1.2, Math.min(most, count <= CROWD ? 8 * scale : (count > 3000 ? 3 : 4.5) * Math.sqrt(scale) * (hall ? 1.4 : 1)));
+}
+
+export function strokeLinks(context, { screen, width, height }, links, style, thickness, dash = []) {
+  context.strokeStyle = style;
+  context.lineWidth = thickness;
+  context.setLineDash(dash);
+  // The crossings of wide lines in one path are worked out, which takes long.
+  const atOnce = thickness > 1 ? 1 : 500;
+  let count = 0;
+  context.beginPath();
+  for (const [one, other] of links) {
+    const from = screen(one);
+    const to = screen(other);
+    if (!from || !to || Math.max(from.x, to.x) < 0 || Math.min(from.x, to.x) > width
+      || Math.max(from.y, to.y) < 0 || Math.min(from.y, to.y) > height) {
+      continue;
+    }
+    context.moveTo(from.x, from.y);
+    context.lineTo(to.x, to.y);
+    if (++count % atOnce === 0) {
+      context.stroke();
+      context.beginPath();
+    }
+  }
+  context.stroke();
+  context.setLineDash([]);
+}
+
+export function paintLinks(context, scene) {
+  const passes = link => (store.parts.get(link[0]) ?? 0) === (store.parts.get(link[1]) ?? 0);
+  const links = [...store.links.values()].filter(passes);
+  context.globalAlpha = Math.max(.14, Math.min(.8, 70 / Math.max(1, links.length) + .12));
+  strokeLinks(context, scene, links, colour('faint'), Math.max(.4, Math.min(links.length > 600 ? 1 : 1.4, scene.scale)));
+  if (scene.seeds) {
+    context.globalAlpha = .28;
+    strokeLinks(context, scene, store.seedLinks.filter(passes), colour('blue'), .7, [2, 4]);
+  }
+  context.globalAlpha = .9;
+  strokeLinks(context, scene, [...store.cutPairs].slice(0, CUTS_MAX).map(pair => pair.split(' ').map(Number)), colour('bad'), 1.6, [5, 5]);
+  context.globalAlpha = 1;
+}
+
+/** The way that the followed message has taken so far. */
+export function paintWay(context, scene, links) {
+  const count = store.peers.size;
+  context.globalAlpha = count <= CROWD ? .7 : Math.max(.08, .5 * CROWD / count + .1);
+  strokeLinks(context, scene, links, colour('text'), count <= 60 ? 2.2 : 1);
+  context.globalAlpha = 1;
+}
+
+/** Whoever died stays to be seen, where he was. */
+export function paintGhosts(context, scene, numbers) {
+  const r = radius(scene);
+  for (const number of numbers) {
+    const { x, y } = scene.screen(number);
+    context.fillStyle = colour('ground');
+    context.beginPath();
+    context.arc(x, y, r, 0, 2 * Math.PI);
+    context.fill();
+    context.strokeStyle = colourOf('dead');
+    context.lineWidth = Math.max(1.4, r / 4);
+    context.beginPath();
+    context.moveTo(x - r * .65, y - r * .65); context.lineTo(x + r * .65, y + r * .65);
+    context.moveTo(x + r * .65, y - r * .65); context.lineTo(x - r * .65, y + r * .65);
+    context.stroke();
+    if (r > 5) {
+      below(context, scene, { x, y: y + r }, `${number < 0 ? nameOf(number) : number} †`, colourOf('dead'));
+    }
+  }
+}
+
+function below(context, scene, { x, y }, text, style) {
+  context.font = letters(scene, 11);
+  context.textAlign = 'center';
+  context.strokeStyle = colour('ground');
+  context.lineWidth = 3;
+  context.fillStyle = style;
+  context.strokeText(text, x, y + (scene.hall ? 20 : 12));
+  context.fillText(text, x, y + (scene.hall ? 20 : 12));
+}
+
+/** @param groups peers and seeds by their word of the legend */
+export function paintNodes(context, scene, groups) {
+  const r = radius(scene);
+  const inView = [];
+  for (const [word, members] of groups) {
+    context.fillStyle = colourOf(word);
+    for (const { number } of members) {
+      const p = scene.screen(number);
+      if (p && p.x > -30 && p.x < scene.width + 30 && p.y > -30 && p.y < scene.height + 30) {
+        shape(context, p, r, number < 0);
+        inView.push([number, p]);
+      }
+    }
+  }
+  if (r > 5) {
+    inView.filter(([number]) => number < 0).forEach(([number, { x, y }]) => below(context, scene, { x, y: y + 1.35 * r }, nameOf(number), colour('text')));
+    paintNumbers(context, r, inView.filter(([number]) => number >= 0));
+  }
+}
+
+/** In the dots, where no line and no neighbour covers them; left out where they would be too small to read. */
+function paintNumbers(context, r, peers) {
+  const digits = String(d3.max(peers, ([number]) => number)).length;
+  const size = Math.round(r * (digits < 3 ? 1.05 : 2.7 / digits));
+  if (size < 7) {
+    return;
+  }
+  context.font = `600 ${size}px system-ui, sans-serif`;
+  context.textAlign = 'center';
+  context.fillStyle = colour('on-peer');
+  peers.forEach(([number, { x, y }]) => context.fillText(String(number), x, y + .36 * size));
+}
+
+function shape(context, { x, y }, r, seed) {
+  if (r < ROUND && !seed) {
+    const side = Math.round(1.8 * r);
+    context.fillRect(Math.round(x - side / 2), Math.round(y - side / 2), side, side);
+    return;
+  }
+  context.beginPath();
+  if (seed) {
+    const tip = Math.max(5, 1.35 * r);
+    context.moveTo(x, y - tip);
+    context.lineTo(x + tip, y);
+    context.lineTo(x, y + tip);
+    context.lineTo(x - tip, y);
+    context.closePath();
+  } else {
+    context.arc(x, y, r, 0, 2 * Math.PI);
+  }
+  context.fill();
+}
+
+export function paintRing(context, scene, number, style, label) {
+  const p = scene.screen(number);
+  if (!p) {
+    return;
+  }
+  context.strokeStyle = style;
+  context.lineWidth = 2.5;
+  context.beginPath();
+  context.arc(p.x, p.y, radius(scene) + 4, 0, 2 * Math.PI);
+  context.stroke();
+  if (label) {
+    context.fillStyle = style;
+    context.font = letters(scene, 12, 'bold');
+    context.textAlign = 'center';
+    context.fillText(label, p.x, p.y - radius(scene) - 8);
+  }
+}
