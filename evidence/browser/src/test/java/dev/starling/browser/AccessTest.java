@@ -37,6 +37,8 @@ final class AccessTest {
                 Testbed testbed = Testbed.simulated(16, "random:3", 7)) {
             testbed.live().submit("publish 3 the flock moves as one").join();
             testbed.live().submit("snapshot 0").join();
+            // A picture that moves has nothing more for axe-core, and takes its time.
+            testbed.live().submit("pause").join();
             for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
                 for (int[] size : SIZES) {
                     String how = scheme.name().toLowerCase(Locale.ROOT) + " " + size[0];
@@ -47,7 +49,8 @@ final class AccessTest {
                         page.waitForTimeout(300);
                         look(page, how + " " + view);
                     }
-                    for (String dialog : List.of("share", "hall", "compare", "learn", "help")) {
+                    page.click("#tab-network");
+                    for (String dialog : List.of("explain", "share", "hall", "compare", "learn", "help")) {
                         page.click("#" + dialog);
                         page.waitForSelector("dialog[open]");
                         look(page, how + " dialog " + dialog);

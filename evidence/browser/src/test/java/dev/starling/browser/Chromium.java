@@ -15,26 +15,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A headless Chromium, and pages in it whose complaints are kept. */
+/**
+ * Pages in a headless Chromium, whose complaints are kept. To start a browser takes seconds, so the tests of a process share one; each
+ * page has a profile of its own.
+ */
 final class Chromium implements AutoCloseable {
     private static final Path SCREENSHOTS = Path.of("target/screenshots");
 
-    private final Playwright playwright;
+    /**
+     * A window that nobody sees would load the popups of its address bar, a second of CPU for each page. This list takes the place of
+     * Playwright's, whose entries against requests of the browser's own and held paints follow.
+     */
+    private static final String WITHOUT =
+            "--disable-features=PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
+                    + "AimEnabled,DestroyProfileOnBrowserClose,HttpsUpgrades,LensOverlay,MediaRouter,NetworkTimeServiceQuerying,"
+                    + "OptimizationHints,PaintHolding,PreconnectToSearch,Translate";
+
+    private static final Map<List<String>, Browser> STARTED = new HashMap<>();
+
     private final Browser browser;
+    private final List<BrowserContext> profiles = new ArrayList<>();
     private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
 
-    private Chromium(Playwright playwright, Browser browser) {
-        this.playwright = playwright;
+    private Chromium(Browser browser) {
         this.browser = browser;
     }
 
     /** Starts it; skips the test where there is none, and says so. */
-    static Chromium start(String... arguments) {
+    static synchronized Chromium start(String... arguments) {
+        return new Chromium(STARTED.compute(
+                List.of(arguments), (wanted, known) -> known != null && known.isConnected() ? known : launch(wanted)));
+    }
+
+    private static Browser launch(List<String> arguments) {
         Optional<Path> executable = Stream.of(
                         System.getenv().getOrDefault("CHROMIUM", ""),
                         "/usr/bin/chromium",
@@ -51,16 +70,15 @@ final class Chromium implements AutoCloseable {
         }
         Playwright playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        return new Chromium(
-                playwright,
-                playwright
-                        .chromium()
-                        .launch(new BrowserType.LaunchOptions()
-                                .setExecutablePath(executable.orElseThrow())
-                                .setArgs(Stream.concat(
-                                                Stream.of("--no-sandbox", "--disable-dev-shm-usage"),
-                                                Stream.of(arguments))
-                                        .toList())));
+        Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
+        return playwright
+                .chromium()
+                .launch(new BrowserType.LaunchOptions()
+                        .setExecutablePath(executable.orElseThrow())
+                        .setArgs(Stream.concat(
+                                        Stream.of("--no-sandbox", "--disable-dev-shm-usage", WITHOUT),
+                                        arguments.stream())
+                                .toList()));
     }
 
     /** A new page in a profile of its own. */
@@ -69,6 +87,7 @@ final class Chromium implements AutoCloseable {
                 .setViewportSize(width, height)
                 .setColorScheme(scheme)
                 .setAcceptDownloads(true));
+        profiles.add(context);
         Page page = context.newPage();
         page.setDefaultTimeout(20_000);
         page.onConsoleMessage(this::heard);
@@ -113,7 +132,6 @@ final class Chromium implements AutoCloseable {
 
     @Override
     public void close() {
-        browser.close();
-        playwright.close();
+        profiles.forEach(BrowserContext::close);
     }
 }

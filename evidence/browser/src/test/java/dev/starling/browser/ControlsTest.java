@@ -134,7 +134,7 @@ final class ControlsTest {
             comesTrue(page, testbed, "a cut", overview -> overview.cut().contains("cut 0 1"));
             press(page, "heal-ab");
             comesTrue(page, testbed, "no cut", overview -> overview.cut().isEmpty());
-            page.fill("#parts", "0-4 | 6-12");
+            assertThat(page.inputValue("#parts")).as("without the dead").isEqualTo("0-4,6 | 7-12");
             press(page, "partition");
             comesTrue(page, testbed, "a partition", overview -> !overview.cut().isEmpty());
             // Two halves stand apart.
@@ -267,6 +267,12 @@ final class ControlsTest {
             logs(page, "2 -> 3: ");
             page.click("#snapshot");
             logs(page, "consistent, conserved");
+            // Real time is not slowed: the way is played again, and the present follows.
+            page.evaluate("() => new MutationObserver(() => { globalThis.replayed ||= starling.store.past; })"
+                    + ".observe(document.body, { attributes: true })");
+            press(page, "publish");
+            page.waitForFunction("() => globalThis.replayed && !starling.store.past");
+            Chromium.sees(page, "#spread-text", "“hello flock” has reached 5 of 5");
             press(page, "cut");
             comesTrue(page, testbed, "a cut", overview -> overview.cut().contains("cut 2 3"));
             press(page, "heal");
@@ -286,12 +292,19 @@ final class ControlsTest {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(20, "random:3", 6)) {
             Page page = open(chromium, testbed);
+            page.evaluate("""
+                    () => { globalThis.ahead = []; setInterval(() => {
+                      const said = / reached (\\d+)/.exec(document.getElementById('spread-text').textContent)?.[1];
+                      const coloured = [...Array(20).keys()].filter(i => /^hop/.test(starling.network().word(i))).length;
+                      if (said && Number(said) !== coloured) ahead.push(`${said} said, ${coloured} coloured`); }, 30); }""");
             press(page, "publish");
             page.waitForFunction("() => starling.network().word(0) === 'publisher'");
             page.waitForFunction("() => document.getElementById('spread-text').textContent.includes('19 of 19')");
             page.waitForFunction(
                     "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");
             logs(page, "received by 19 of 19");
+            assertThat((List<?>) page.evaluate("() => ahead")).isEmpty();
+            assertThat(page.inputValue("#colour")).isEqualTo("hop");
             // Time passes as before, and each number is that of the testbed.
             comesTrue(page, testbed, "speed 1", overview -> overview.clock().speed() == 1);
             MainJob.Summary summary = testbed.live().fresh().join().summary();

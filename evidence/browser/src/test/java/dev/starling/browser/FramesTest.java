@@ -5,6 +5,8 @@ import static dev.starling.browser.ViewsTest.open;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How fluently large runs are drawn in software. A measurement for an idle machine, so CI leaves it out. */
 final class FramesTest {
     private static final int STEPS = 20;
+    private static final int ROUNDS_MAX = 40;
+    private static final Pattern REACHED = Pattern.compile("once more” has reached (\\d+)");
 
     @ParameterizedTest
     @CsvSource({"1000, 30", "10000, 10"})
@@ -23,10 +27,11 @@ final class FramesTest {
             // Until the layout has come to rest.
             page.waitForTimeout(15_000);
             double zoomed = framesPerSecond(page, 40);
-            testbed.live().submit("publish 0 hello");
-            double watched = framesPerSecond(page, 0);
+            testbed.live().submit("publish 0 once more");
+            double watched = slowestWhileItSpreads(page, peers);
             System.out.printf(
-                    "network: %d peers, %.0f frames a second while it is zoomed, %.0f while a message spreads%n",
+                    "network: %d peers, %.0f frames a second while it is zoomed, %.0f in the slowest three seconds while a"
+                            + " message spreads%n",
                     peers, zoomed, watched);
             Chromium.screenshot(page, "view-network-" + peers);
             assertThat(Math.min(zoomed, watched)).isGreaterThanOrEqualTo(framesMin);
@@ -57,6 +62,19 @@ final class FramesTest {
             Chromium.screenshot(page, "view-spacetime-100000");
             assertThat(chromium.complaints()).isEmpty();
         }
+    }
+
+    /** From the publication until nine of ten peers have their colour. */
+    private static double slowestWhileItSpreads(Page page, int peers) {
+        double slowest = Double.MAX_VALUE;
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            slowest = Math.min(slowest, framesPerSecond(page, 0));
+            Matcher reached = REACHED.matcher(page.textContent("#spread-text"));
+            if (reached.find() && Integer.parseInt(reached.group(1)) >= 0.9 * peers) {
+                return slowest;
+            }
+        }
+        throw new AssertionError("it was not seen to spread: " + page.textContent("#spread-text"));
     }
 
     /** While the wheel turns so far in every frame. */

@@ -39,10 +39,12 @@ final class HallTest {
                 page.waitForFunction(
                         "() => / 15 of 15 after/.test(document.getElementById('spread-text').textContent)");
                 said = page.textContent("#spread-text");
+                testbed.live().submit("kill 9").join();
+                page.waitForFunction("() => starling.network().ghosts.length === 1");
                 page.click("#hall");
                 assertThat(Files.readString(save(page, "#save-svg", "network.svg")))
                         .startsWith("<svg")
-                        .contains(">seed 1</text>", ">15</text>");
+                        .contains(">seed 1</text>", ">15</text>", ">publisher: 1</text>");
                 assertThat(Files.size(save(page, "#save-png", "network.png"))).isGreaterThan(10_000);
                 run = save(page, "#save-page", "run.html");
                 page.click("#dialog-hall [data-close]");
@@ -57,8 +59,10 @@ final class HallTest {
             alone.navigate(run.toUri().toString());
             alone.waitForFunction("() => window.starling && starling.network().nodes.length >= 16");
             assertThat(alone.textContent("#connection")).isEqualTo("a saved run");
+            assertThat(alone.evaluate("() => starling.network().ghosts.join()")).isEqualTo("9");
             alone.click("#tl-play");
             alone.waitForFunction("() => / 1?[1-9] of 15/.test(document.getElementById('spread-text').textContent)");
+            assertThat(alone.evaluate("() => starling.network().word(9)")).isNotEqualTo("came later");
             alone.evaluate("() => starling.travel(1e18)");
             assertThat(alone.textContent("#spread-text")).isEqualTo(said);
             for (String view : new String[] {"spacetime", "traces", "snapshots", "charts"}) {
@@ -66,6 +70,7 @@ final class HallTest {
                 alone.waitForTimeout(400);
             }
             alone.waitForFunction("() => starling.charts().delay[0].data.length >= 2");
+            alone.waitForFunction("() => starling.charts().traffic.some(kind => kind.name === 'PUBLISH')");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -81,9 +86,8 @@ final class HallTest {
             page.click("#compare");
             page.click("#compare-loss");
             page.waitForURL("**/compare.html");
-            Chromium.sees(page, "#numbers", "14 of 14");
+            Chromium.sees(page, "#numbers", "14 of 1414 of 14");
             assertThat(page.textContent("#left-which")).contains("loss 0 %", "loss 30 %");
-            page.waitForTimeout(2000);
             Chromium.screenshot(page, "compare");
             assertThat(chromium.complaints()).isEmpty();
         }

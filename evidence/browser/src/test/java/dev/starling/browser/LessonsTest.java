@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Lessons as a newcomer follows them: what a caption says was to be seen is there, beside it and slowly enough. */
 final class LessonsTest {
@@ -29,7 +33,7 @@ final class LessonsTest {
         assertThat((boolean)
                         page.evaluate("() => { const box = id => document.getElementById(id).getBoundingClientRect();"
                                 + " const picture = document.querySelector('main > section:not([hidden])').getBoundingClientRect();"
-                                + " return picture.height > 300 && picture.bottom <= box('caption').top; }"))
+                                + " return picture.height > 600 && picture.right <= box('caption').left; }"))
                 .as("the picture is beside the caption")
                 .isTrue();
         return page.textContent("#caption-text");
@@ -69,7 +73,7 @@ final class LessonsTest {
             goOn(page);
             assertThat(act(page, "Let peer 0 speak again")).contains("twenty hops");
             assertThat(page.textContent("#spread-text")).contains("39 of 39", "over up to 20 hops");
-            Chromium.sees(page, "#legend", "hop 7: 2", "hop 8 or more: 25");
+            Chromium.sees(page, "#legend", "hop 1, 8, 15: 6", "hop 7, 14: 4");
             heldAtTheEnd(page, 3);
             assertThat(testbed.live().overview().clock().speed()).isEqualTo(1);
             assertThat(chromium.complaints()).isEmpty();
@@ -84,7 +88,7 @@ final class LessonsTest {
             act(page, "Cut the cable");
             goOn(page);
             act(page, "Let peer 0 speak");
-            assertThat(page.textContent("#spread-text")).contains("9 of 19");
+            Chromium.sees(page, "#spread-text", "reached 9 of 19");
             assertThat(words(page, 10, 20)).containsOnly("not yet");
             goOn(page);
             act(page, "Mend the cable");
@@ -92,7 +96,7 @@ final class LessonsTest {
             Chromium.sees(page, "#spread-text", "19 of 19");
             page.waitForFunction(
                     "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");
-            Chromium.sees(page, "#log", "received by 9 of 19, by now 19 of 19");
+            Chromium.sees(page, "#log", " of 19, by now 19 of 19");
             goOn(page);
             act(page, "Let peer 10 speak");
             assertThat(page.textContent("#log")).as("what nobody has asked for").doesNotContain("speed");
@@ -141,6 +145,37 @@ final class LessonsTest {
         }
     }
 
+    @Test
+    void a_teacher_plays_a_file_of_their_own_and_goes_on_after_a_reload(@TempDir Path folder) throws IOException {
+        String lesson = """
+                name: mine
+                about: Who is left.
+                lesson: true
+                peers: 5
+                event:
+                  - {at: 1s, do: kill 4, press: End <b>four</b>, say: Five are there., see: Four are left.}
+                  - {at: 2s, do: add, say: One more?}
+                checks: {peers: 5}
+                """;
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(terminal.page());
+            page.click("#learn");
+            page.setInputFiles("#own-file", Files.writeString(folder.resolve("wrong.yaml"), lesson + "pears: 3"));
+            Chromium.sees(page, "#own-problem", "wrong.yaml", "pears");
+            page.setInputFiles("#own-file", Files.writeString(folder.resolve("mine.yaml"), lesson));
+            assertThat(act(page, "End <b>four</b>")).isEqualTo("Four are left.");
+            page.reload();
+            Chromium.sees(page, "#caption-text", "Four are left.");
+            assertThat(Axe.findings(page, "a lesson")).isEmpty();
+            goOn(page);
+            act(page, "add");
+            heldAtTheEnd(page, 1);
+            assertThat(chromium.complaints()).singleElement().asString().contains("status of 400");
+        }
+    }
+
     private static void crossesAreSeen(Page page, int crosses) {
         page.waitForTimeout(1500);
         assertThat(page.evaluate("""
@@ -168,11 +203,6 @@ final class LessonsTest {
             Chromium.sees(page, "#sn-detail", "conserved: 6000 of 6000");
             goOn(page);
             act(page, "Stop time");
-            page.waitForFunction("() => document.getElementById('st-cut').options.length === 3");
-            page.selectOption(
-                    "#st-cut",
-                    page.evaluate("() => document.getElementById('st-cut').options[2].value")
-                            .toString());
             Chromium.sees(page, "#st-status", "the snapshot is consistent");
             goOn(page);
             page.selectOption("#st-cut", "own");

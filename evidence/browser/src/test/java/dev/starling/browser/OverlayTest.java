@@ -135,6 +135,13 @@ final class OverlayTest {
             page.press("#line", "Enter");
             Chromium.sees(page, "#run", "5 hostile");
             Chromium.screenshot(page, "overlay-hostile");
+            page.click("[data-line='kill 30%']");
+            Chromium.sees(page, "#legend", "hop 1", "hostile", "dead");
+            page.click("#hall");
+            assertThat(page.waitForDownload(() -> page.click("#save-svg")).path())
+                    .content()
+                    .startsWith("<svg")
+                    .contains("<path");
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -117,6 +117,15 @@ final class TimeLineTest {
             assertThat(other.isVisible("#st-canvas")).isTrue();
             other.keyboard().press("e");
             assertThat((boolean) other.evaluate("() => starling.store.past")).isFalse();
+            // Also a moment and a peer that were chosen in other ways.
+            for (String control : List.of("#tl-at", "#log li:first-child .when")) {
+                other.click(control);
+                other.waitForFunction("() => location.hash.includes('time=')");
+                other.click("#tl-now");
+                assertThat(other.evaluate("() => location.hash").toString()).doesNotContain("time=");
+            }
+            other.fill("#a", "9");
+            assertThat(other.evaluate("() => location.hash").toString()).contains("peer=9");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
