@@ -20,6 +20,7 @@ public final class ObservationLog implements Watch {
 
     private final @Nullable Observation[] ring;
     private final List<Watch> followers = new ArrayList<>(2);
+    private final StandingSeeds seeds = new StandingSeeds();
     private long count;
 
     /**
@@ -37,12 +38,18 @@ public final class ObservationLog implements Watch {
     @Override
     public synchronized void saw(Observation observation) {
         ring[(int) (count++ % ring.length)] = observation;
+        seeds.saw(observation);
         followers.forEach(follower -> follower.saw(observation));
     }
 
     /** One more who is told of each observation from now on, by one thread at a time; must not block. */
     public synchronized void follow(Watch watch) {
         followers.add(watch);
+    }
+
+    /** How the seeds that run now came up, and then their links, however long ago that was: no table of peers has them. */
+    public synchronized List<Observation> seeds() {
+        return seeds.all();
     }
 
     /** How many there have been, and so the number that the next one gets. */

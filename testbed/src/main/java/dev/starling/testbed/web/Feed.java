@@ -28,6 +28,7 @@ final class Feed implements AutoCloseable {
     private @Nullable OverlayStage stage;
     private Ledger ledger;
     private News news;
+    private MessageTrees trees;
     private MessageSamples samples = new MessageSamples();
     private Overview told;
     private long next;
@@ -39,7 +40,8 @@ final class Feed implements AutoCloseable {
         this.shown = shown;
         told = shown.testbed().overview();
         news = new News(shown.testbed().log());
-        ledger = new Ledger(told);
+        trees = new MessageTrees(shown.testbed().log());
+        ledger = new Ledger(told, shown.testbed().log().seeds());
         thread = Thread.ofVirtual().name("page feed").start(this::run);
     }
 
@@ -70,7 +72,8 @@ final class Feed implements AutoCloseable {
         samples = new MessageSamples();
         told = other.testbed().overview();
         news = new News(other.testbed().log());
-        ledger = new Ledger(told);
+        trees = new MessageTrees(shown.testbed().log());
+        ledger = new Ledger(told, shown.testbed().log().seeds());
         next = 0;
         missed = 0;
         generation++;
@@ -80,6 +83,11 @@ final class Feed implements AutoCloseable {
 
     synchronized Shown shown() {
         return shown;
+    }
+
+    /** The ways of what was published in the testbed that is shown. */
+    synchronized TraceSource trees() {
+        return trees;
     }
 
     /** One more reader, who is told everything first. */

@@ -5,6 +5,7 @@ import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -41,8 +42,9 @@ final class Ledger {
     /** What was asked for last, and what came of it. */
     final ArrayDeque<Observation> asked = new ArrayDeque<>();
 
-    /** @param now the peers that are there, whose coming may be forgotten already */
-    Ledger(Overview now) {
+    /** Begins with the peers, the seeds and the seeds' links that are there, whose coming may be forgotten already. */
+    Ledger(Overview now, List<Observation> ofSeeds) {
+        ofSeeds.forEach(this::take);
         now.peers().forEach(peer -> items.joined(peer.number()));
     }
 

@@ -4,34 +4,56 @@ import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The way of each published item over the peers, from the log of observations: whoever is given it has it from the last
  * message that carries items and that came before. With several items at once on the same link that is a good guess; traces
- * know.
+ * know. It follows the log, which in a large run forgets a message before it has reached everybody. Safe for several threads.
  */
 final class MessageTrees implements TraceSource {
-    private static final int CHUNK = 4096;
     private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE", "SYNC");
 
     /** Of the messages that came to a peer so many are remembered. */
     private static final int REMEMBERED = 8;
 
-    private final ObservationLog log;
+    private static final int TREES_MAX = 100;
+    private static final int HOPS_MAX = 200_000;
+    private static final int UNDER_WAY_MAX = 1 << 16;
+    private static final int EARLY_MAX = 1 << 12;
 
+    private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
+    private final Map<Integer, Deque<Came>> latest = new HashMap<>();
+    /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
+    private final Deque<Early> early = new ArrayDeque<>();
+
+    private int hopsKept;
+
+    /** Of what the log still has, and of all that it gets from now on. */
     MessageTrees(ObservationLog log) {
-        this.log = log;
+        synchronized (log) {
+            log.since(log.oldest(), Integer.MAX_VALUE).observations().forEach(this::saw);
+            log.follow(this::saw);
+        }
     }
 
+    /** A message that may have carried an item. */
+    private record Came(int from, String kind, long sentNs, long timeNs) {}
+
+    /** @param before what had come to that peer by then */
+    private record Early(Observation.Delivered delivered, List<Came> before) {}
+
     /** A hop: the message, and when the item was given to the application. */
-    private record Hop(int from, int to, String kind, long sentNs, long receivedNs, long deliveredNs) {}
+    private record Hop(int from, String kind, long sentNs, long receivedNs, long deliveredNs) {}
 
     /** What is known of one item. */
     private static final class Tree {
@@ -46,9 +68,9 @@ final class MessageTrees implements TraceSource {
     }
 
     @Override
-    public List<Trace> traces(String search, int most) {
+    public synchronized List<Trace> traces(String search, int most) {
         List<Trace> found = new ArrayList<>();
-        for (Tree tree : read().values()) {
+        for (Tree tree : trees.values()) {
             Observation.Published root = tree.published;
             if (root.item().startsWith(search) || root.text().contains(search)) {
                 found.addFirst(new Trace(
@@ -65,7 +87,17 @@ final class MessageTrees implements TraceSource {
 
     @Override
     public Optional<List<Span>> spans(String id) {
-        return Optional.ofNullable(read().get(id)).map(MessageTrees::spans);
+        return copy(id).map(MessageTrees::spans);
+    }
+
+    /** So that nobody who writes to the log waits for its spans. */
+    private synchronized Optional<Tree> copy(String id) {
+        return Optional.ofNullable(trees.get(id)).map(tree -> {
+            Tree copy = new Tree(tree.published);
+            copy.hops.putAll(tree.hops);
+            copy.lastNs = tree.lastNs;
+            return copy;
+        });
     }
 
     private static List<Span> spans(Tree tree) {
@@ -100,69 +132,70 @@ final class MessageTrees implements TraceSource {
         return ns / 1e6 + " ms";
     }
 
-    /** All trees that the log still has. */
-    private Map<String, Tree> read() {
-        Map<String, Tree> trees = new LinkedHashMap<>();
-        Map<Long, Observation.Sent> sent = new HashMap<>();
-        Map<Integer, Deque<Observation.Received>> latest = new HashMap<>();
-        List<Observation> all = new ArrayList<>();
-        long next = log.oldest();
-        long end = log.count();
-        while (next < end) {
-            ObservationLog.Batch batch = log.since(next, CHUNK);
-            all.addAll(batch.observations());
-            next = batch.next();
-        }
-        // On sockets an item can be given to somebody before its publisher has written down that there is one.
-        all.forEach(observation -> {
-            if (observation instanceof Observation.Published published) {
-                trees.put(published.item(), new Tree(published));
+    private synchronized void saw(Observation observation) {
+        if (observation instanceof Observation.Sent sent && CARRIERS.contains(sent.kind())) {
+            sentNs.put(sent.message(), sent.timeNs());
+            if (sentNs.size() > UNDER_WAY_MAX) {
+                sentNs.pollFirstEntry();
             }
-        });
-        all.forEach(observation -> read(observation, trees, sent, latest));
-        return trees;
-    }
-
-    private static void read(
-            Observation observation,
-            Map<String, Tree> trees,
-            Map<Long, Observation.Sent> sent,
-            Map<Integer, Deque<Observation.Received>> latest) {
-        if (observation instanceof Observation.Sent each && CARRIERS.contains(each.kind())) {
-            sent.put(each.message(), each);
         } else if (observation instanceof Observation.Received each && CARRIERS.contains(each.kind())) {
-            Deque<Observation.Received> last = latest.computeIfAbsent(each.to(), to -> new ArrayDeque<>(REMEMBERED));
+            Deque<Came> last = cameTo(each.to());
             if (last.size() == REMEMBERED) {
                 last.removeLast();
             }
-            last.addFirst(each);
+            long leftNs = Objects.requireNonNullElse(sentNs.remove(each.message()), each.timeNs());
+            last.addFirst(new Came(each.from(), each.kind(), leftNs, each.timeNs()));
+        } else if (observation instanceof Observation.Lost lost) {
+            sentNs.remove(lost.message());
+        } else if (observation instanceof Observation.PeerDown down) {
+            latest.remove(down.peer());
+        } else if (observation instanceof Observation.Published published) {
+            published(published);
         } else if (observation instanceof Observation.Delivered delivered) {
-            Tree tree = trees.get(delivered.item());
-            if (tree != null && delivered.peer() != tree.published.peer()) {
-                hop(tree, delivered.peer(), delivered.timeNs(), sent, latest);
+            delivered(delivered, cameTo(delivered.peer()));
+        }
+    }
+
+    private Deque<Came> cameTo(int peer) {
+        return latest.computeIfAbsent(peer, to -> new ArrayDeque<>(REMEMBERED));
+    }
+
+    private void published(Observation.Published published) {
+        while (trees.size() >= TREES_MAX || hopsKept > HOPS_MAX) {
+            hopsKept -= trees.pollFirstEntry().getValue().hops.size();
+        }
+        trees.putIfAbsent(published.item(), new Tree(published));
+        List<Early> its = early.stream()
+                .filter(each -> each.delivered.item().equals(published.item()))
+                .toList();
+        early.removeIf(each -> each.delivered.item().equals(published.item()));
+        its.forEach(each -> delivered(each.delivered, each.before));
+    }
+
+    private void delivered(Observation.Delivered delivered, Collection<Came> before) {
+        Tree tree = trees.get(delivered.item());
+        if (tree == null) {
+            if (early.size() == EARLY_MAX) {
+                early.removeFirst();
             }
+            early.addLast(new Early(delivered, List.copyOf(before)));
+        } else if (delivered.peer() != tree.published.peer()) {
+            hop(tree, delivered.peer(), delivered.timeNs(), before);
         }
     }
 
     /** How a peer came by an item at a time, and whoever it has it from, who may be a seed that only relays. */
-    private static void hop(
-            Tree tree,
-            int peer,
-            long timeNs,
-            Map<Long, Observation.Sent> sent,
-            Map<Integer, Deque<Observation.Received>> latest) {
-        Observation.Received received = tree.hops.containsKey(peer) ? null : carrier(tree, peer, timeNs, latest);
-        if (received == null) {
+    private void hop(Tree tree, int peer, long timeNs, Collection<Came> before) {
+        Came came = tree.hops.containsKey(peer) ? null : carrier(tree, peer, timeNs, before);
+        if (came == null) {
             return;
         }
-        Observation.Sent message = sent.get(received.message());
-        long sentNs = message == null ? received.timeNs() : message.timeNs();
-        tree.hops.put(
-                peer, new Hop(received.from(), received.to(), received.kind(), sentNs, received.timeNs(), timeNs));
+        tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
+        hopsKept++;
         tree.lastNs = Math.max(tree.lastNs, timeNs);
-        if (received.from() < 0) {
-            Observation.Received relayed = carrier(tree, received.from(), sentNs, latest);
-            hop(tree, received.from(), relayed == null ? sentNs : relayed.timeNs(), sent, latest);
+        if (came.from < 0) {
+            Came relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
+            hop(tree, came.from, relayed == null ? came.sentNs : relayed.timeNs, cameTo(came.from));
         }
     }
 
@@ -170,14 +203,11 @@ final class MessageTrees implements TraceSource {
      * The last message that came at a time or before it, but not before the item was published: from somebody who has the item, where
      * there is one. On sockets copies come from all sides until the application is told, even from those who have it from this peer.
      */
-    private static Observation.@Nullable Received carrier(
-            Tree tree, int peer, long timeNs, Map<Integer, Deque<Observation.Received>> latest) {
-        Observation.Received other = null;
-        for (Observation.Received each : latest.getOrDefault(peer, new ArrayDeque<>())) {
-            if (each.timeNs() <= timeNs
-                    && each.timeNs() >= tree.published.timeNs()
-                    && !hasItFrom(tree, each.from(), peer)) {
-                if (each.from() == tree.published.peer() || tree.hops.containsKey(each.from())) {
+    private static @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
+        Came other = null;
+        for (Came each : before) {
+            if (each.timeNs <= timeNs && each.timeNs >= tree.published.timeNs() && !hasItFrom(tree, each.from, peer)) {
+                if (each.from == tree.published.peer() || tree.hops.containsKey(each.from)) {
                     return each;
                 }
                 other = other == null ? each : other;

@@ -95,7 +95,8 @@ final class PageSite implements Site {
             case "/api/snapshots" ->
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
-                WebAnswer.json(SourcesJson.traces(traces(shown, request.query().getOrDefault("search", ""))));
+                WebAnswer.json(SourcesJson.traces(
+                        traces(feed.trees(), shown, request.query().getOrDefault("search", ""))));
             case "/api/spread" -> WebAnswer.json(OverlayJson.event("", "", spread(request)));
             case "/api/share" ->
                 shown.runs()
@@ -116,7 +117,7 @@ final class PageSite implements Site {
             String id = trace.group(1);
             return shown.traces()
                     .spans(id)
-                    .or(() -> new MessageTrees(shown.testbed().log()).spans(id))
+                    .or(() -> feed.trees().spans(id))
                     .map(spans -> WebAnswer.json(SourcesJson.spans(id, spans)))
                     .orElseGet(() -> WebAnswer.refusal(404, "there is no trace " + id + " any more"));
         }
@@ -124,9 +125,8 @@ final class PageSite implements Site {
     }
 
     /** The latest messages, and as much else as there is room for: pings are many and would crowd them out. */
-    static List<TraceSource.Trace> traces(Shown shown, String search) {
-        List<TraceSource.Trace> all =
-                new ArrayList<>(new MessageTrees(shown.testbed().log()).traces(search, TRACES_MAX / 2));
+    static List<TraceSource.Trace> traces(TraceSource messages, Shown shown, String search) {
+        List<TraceSource.Trace> all = new ArrayList<>(messages.traces(search, TRACES_MAX / 2));
         all.addAll(shown.traces().traces(search, TRACES_MAX - all.size()));
         all.sort((one, other) -> Long.compare(other.startNs(), one.startNs()));
         return all;

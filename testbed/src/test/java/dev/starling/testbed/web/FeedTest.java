@@ -3,6 +3,8 @@ package dev.starling.testbed.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -33,6 +35,23 @@ final class FeedTest {
             }
         }
         return told.toString();
+    }
+
+    @Test
+    void whoever_comes_late_is_told_of_the_seeds_whose_beginning_the_log_has_forgotten() throws IOException {
+        try (Bed bed = Bed.simulated(4, 1)) {
+            bed.live().submit("kill seed 2").join();
+            bed.live().submit("pause").join();
+            ObservationLog log = bed.live().log();
+            for (long end = log.count(); log.oldest() < end; ) {
+                log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10));
+            }
+            try (Feed feed = new Feed(bed.shown())) {
+                assertThat(new String(feed.everything(), UTF_8))
+                        .containsPattern("\"seeds\":\\[\\[-1,[^]]*]]")
+                        .contains("[-1,0],[-1,1],[-1,2],[-1,3]");
+            }
+        }
     }
 
     @Test

@@ -63,12 +63,34 @@ final class MessageTreesTest {
         };
         try (Bed bed = Bed.simulated(4, 1)) {
             Shown shown = new Shown(bed.live(), bed.shown().info(), SnapshotSource.NONE, pings, Runs.NONE);
-            assertThat(PageSite.traces(shown, ""))
+            assertThat(PageSite.traces(new MessageTrees(bed.live().log()), shown, ""))
                     .hasSize(200)
                     .last()
                     .extracting(TraceSource.Trace::name)
                     .isEqualTo("publish: hello");
         }
+    }
+
+    @Test
+    void a_way_is_whole_though_the_log_has_forgotten_its_beginning() {
+        MessageTrees trees = new MessageTrees(log);
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        for (int peer = 1; peer <= 200; peer++) {
+            passes(peer - 1, peer, peer, peer + 1);
+            log.saw(new Observation.Delivered(peer + 1, peer, "x"));
+        }
+        assertThat(log.oldest()).isPositive();
+        assertThat(trees.spans("x").orElseThrow()).hasSize(201);
+    }
+
+    @Test
+    void the_latest_hundred_are_kept() {
+        MessageTrees trees = new MessageTrees(log);
+        for (int item = 0; item <= 100; item++) {
+            log.saw(new Observation.Published(item, 0, "x" + item, "hello"));
+        }
+        assertThat(trees.spans("x0")).isEmpty();
+        assertThat(trees.traces("", 200)).hasSize(100);
     }
 
     @Test

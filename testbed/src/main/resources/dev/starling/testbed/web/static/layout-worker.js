@@ -51,6 +51,9 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
     node.fx = spot ? spot.x + wanted(node.number) : lying.has(node) ? node.x : null;
     node.fy = spot ? spot.y : lying.has(node) ? node.y : null;
   });
+  // A seed whose links are cut, or too many to be told, would be pushed far out.
+  const linked = new Set(edges.flatMap(({ source, target }) => [source, target]));
+  const pull = strength => node => node.number < 0 && !linked.has(node.number) ? .25 : strength;
   const big = nodes.length > 2000;
   const dense = edges.length > 8 * nodes.length;
   simulation?.stop();
@@ -62,7 +65,7 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
     .force('link', d3.forceLink(edges).id(node => node.number).distance(dense ? 110 : big ? 22 : 38)
       .strength(link => link.weak ? weak : dense ? .6 / Math.sqrt(nodes.length) : .5))
     .force('room', nodes.length <= FEW + 2 ? d3.forceCollide(ROOM) : null)
-    .force('x', d3.forceX(node => wanted(node.number)).strength(apart ? .25 : .03)).force('y', d3.forceY().strength(.03));
+    .force('x', d3.forceX(node => wanted(node.number)).strength(pull(apart ? .25 : .03))).force('y', d3.forceY().strength(pull(.03)));
   simulation.alpha(before.size === 0 ? 1 : .4);
   if (!running) {
     running = true;

@@ -40,7 +40,13 @@ export function hopOf(number) {
     return null;
   }
   const hop = followed.hops.get(number);
-  return number === followed.from ? 'publisher' : hop && by(hop) ? 'hop ' + hop.hop : followed.there.has(number) ? 'not yet' : 'came later';
+  if (number === followed.from || hop && by(hop)) {
+    return number === followed.from ? 'publisher' : 'hop ' + hop.hop;
+  }
+  if (!followed.there.has(number)) {
+    return 'came later';
+  }
+  return !hop && followed.forgotten && !store.missing.has(number) ? 'has it, its way is forgotten' : 'not yet';
 }
 
 /** Whether it had come by the time that is shown; in the present, whether its dot has landed. */
@@ -108,7 +114,7 @@ export function choose(id) {
   store.message = id;
   look({ trace: id });
   const item = live.items.get(id);
-  followed = item ? { ...item, hops: new Map(), there: thereAt(item.publishedNs), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, nextMs: 0 } : null;
+  followed = item ? { ...item, hops: new Map(), there: thereAt(item.publishedNs), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, forgotten: false, nextMs: 0 } : null;
   draw();
   changed('spread', 'message');
   if (item) {
@@ -139,18 +145,18 @@ async function ask() {
     return;
   }
   now.nextMs = Infinity;
-  if (now.had !== item.delivered || !isTold(item)) {
+  if (!now.forgotten && (now.had !== item.delivered || !isTold(item))) {
     now.newsMs = now.had === item.delivered ? now.newsMs : Math.max(now.newsMs, askedMs);
     try {
       take(now, item, (await get('/api/trace/' + encodeURIComponent(now.id))).spans);
-    } catch {
-      // It has not gone anywhere yet, or so long ago that its way is forgotten.
+    } catch (problem) {
+      now.forgotten = problem.status === 404; // Only the latest ones are kept.
     }
-    now.had = item.delivered;
   }
+  now.had = item.delivered;
   now.nextMs = askedMs + Math.max(ASK_MS, ASK_COST * (performance.now() - askedMs));
   if (followed === now) {
-    now.over = item.delivered >= item.of && isTold(item) || isLong(now);
+    now.over = item.delivered >= item.of && (now.forgotten || isTold(item)) || isLong(now);
     if (now.over) {
       goOn();
     }
