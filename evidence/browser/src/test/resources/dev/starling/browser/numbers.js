@@ -17,7 +17,7 @@ async () => {
     const { spans } = await get('/api/trace/' + id);
     const byId = new Map(spans.map(span => [span.id, span]));
     const hop = span => byId.has(span.parent) ? 1 + hop(byId.get(span.parent)) : 0;
-    const peers = spans.filter(span => span.peer >= 0);
+    const peers = spans.filter(span => span.peer >= 0 && !span.name.startsWith('not seen'));
     return { spans, hops: peers.map(hop), deepest: Math.max(...spans.map(hop)) };
   }
 

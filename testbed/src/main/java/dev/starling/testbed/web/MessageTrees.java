@@ -25,6 +25,9 @@ final class MessageTrees implements TraceSource {
     /** Of the messages that came to a peer so many are remembered. */
     private static final int REMEMBERED = 8;
 
+    /** In place of a message: on a machine that is overloaded, one that takes too long is counted as lost and still arrives. */
+    private static final String UNSEEN = "not seen";
+
     private static final int TREES_MAX = 100;
     private static final int HOPS_MAX = 200_000;
     private static final int UNDER_WAY_MAX = 1 << 16;
@@ -115,7 +118,7 @@ final class MessageTrees implements TraceSource {
         tree.hops.forEach((peer, hop) -> spans.add(new Span(
                 "p" + peer,
                 hop.from == root.peer() || tree.hops.containsKey(hop.from) ? "p" + hop.from : "p" + root.peer(),
-                hop.kind + " " + hop.from + " → " + peer,
+                hop.kind + (hop.kind.equals(UNSEEN) ? "" : " " + hop.from) + " → " + peer,
                 peer,
                 hop.sentNs,
                 hop.deliveredNs - hop.sentNs,
@@ -186,10 +189,11 @@ final class MessageTrees implements TraceSource {
 
     /** How a peer came by an item at a time, and whoever it has it from, who may be a seed that only relays. */
     private void hop(Tree tree, int peer, long timeNs, Collection<Came> before) {
-        Came came = tree.hops.containsKey(peer) ? null : carrier(tree, peer, timeNs, before);
-        if (came == null) {
+        Came seen = carrier(tree, peer, timeNs, before);
+        if (tree.hops.containsKey(peer) || (seen == null && peer < 0)) {
             return;
         }
+        Came came = seen != null ? seen : new Came(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs);
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
         tree.lastNs = Math.max(tree.lastNs, timeNs);

@@ -84,6 +84,15 @@ final class MessageTreesTest {
     }
 
     @Test
+    void who_has_it_by_a_message_that_was_not_seen_is_there_and_says_so() {
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        log.saw(new Observation.Delivered(20, 3, "x"));
+        assertThat(new MessageTrees(log).spans("x").orElseThrow())
+                .extracting(TraceSource.Span::name)
+                .containsExactly("publish", "not seen → 3");
+    }
+
+    @Test
     void the_latest_hundred_are_kept() {
         MessageTrees trees = new MessageTrees(log);
         for (int item = 0; item <= 100; item++) {

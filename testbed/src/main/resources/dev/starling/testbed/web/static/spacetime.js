@@ -310,8 +310,8 @@ function drawChosen(context) {
   context.strokeStyle = colour('text');
   context.lineWidth = 2.4;
   context.beginPath();
-  for (const { from, to, sentNs, atNs } of hops()) {
-    if (laneOf.has(from) && laneOf.has(to) && atNs >= t0 && sentNs <= t1) {
+  for (const { from, to, sentNs, atNs, unknown } of hops()) {
+    if (!unknown && laneOf.has(from) && laneOf.has(to) && atNs >= t0 && sentNs <= t1) {
       context.moveTo(x(sentNs), y(laneOf.get(from)));
       context.lineTo(x(atNs), y(laneOf.get(to)));
     }

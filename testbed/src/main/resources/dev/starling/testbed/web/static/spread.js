@@ -10,6 +10,7 @@ const ASK_MS = 300;
 const ASK_COST = 4; // The way of a message to thousands is asked for less often: a quarter of the time at most.
 const REVEAL_MS = 60;
 const POINTS_MAX = 300;
+const UNKNOWN = 'has it, way unknown';
 const SLOW = 0.1;
 const HEALING = 0.3;
 const WATCH_MS = 30_000;
@@ -41,12 +42,12 @@ export function hopOf(number) {
   }
   const hop = followed.hops.get(number);
   if (number === followed.from || hop && by(hop)) {
-    return number === followed.from ? 'publisher' : 'hop ' + hop.hop;
+    return number === followed.from ? 'publisher' : hop.unknown ? UNKNOWN : 'hop ' + hop.hop;
   }
   if (!followed.there.has(number)) {
     return 'came later';
   }
-  return !hop && followed.forgotten && !store.missing.has(number) ? 'has it, its way is forgotten' : 'not yet';
+  return !hop && followed.forgotten && !store.missing.has(number) ? UNKNOWN : 'not yet';
 }
 
 /** Whether it had come by the time that is shown; in the present, whether its dot has landed. */
@@ -59,7 +60,7 @@ export function holdBack(on) {
 }
 
 /** From whom to whom the message has gone. */
-export const way = () => followed ? [...followed.hops].filter(([, hop]) => hop.from != null && by(hop)).map(([peer, hop]) => [hop.from, peer]) : [];
+export const way = () => followed ? [...followed.hops].filter(([, hop]) => !hop.unknown && by(hop)).map(([peer, hop]) => [hop.from, peer]) : [];
 
 async function slow(speed) {
   if (store.clock.simulated && !store.clock.paused && store.clock.speed > speed) {
@@ -206,7 +207,7 @@ function take(now, item, spans) {
     if (span.peer < 0 || room-- > 0) {
       const from = byId.get(span.parent).peer;
       const { seen = false, seenMs = Math.max(landsAt(span.peer) ?? 0, now.hops.get(from)?.seenMs ?? 0) } = known.get(span.peer) ?? {};
-      now.hops.set(span.peer, { from, hop: depth(span), sentNs: span.startNs, atNs: end(span), seen, seenMs });
+      now.hops.set(span.peer, { from, hop: depth(span), sentNs: span.startNs, atNs: end(span), unknown: span.name.startsWith('not seen'), seen, seenMs });
     }
   }
 }

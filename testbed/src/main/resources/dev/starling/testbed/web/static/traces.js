@@ -1,5 +1,5 @@
 // Traces: a list to search, the waterfall of one, and its tree over the peers with the delay of each hop.
-import { store, onChange, millis, seconds, nameOf } from './store.js';
+import { store, live, onChange, millis, seconds, nameOf } from './store.js';
 import { get } from './api.js';
 import { choose } from './spread.js';
 import { table, element } from './tables.js';
@@ -12,6 +12,8 @@ const FOLDED = { PING: 'pings', dial: 'connections', negotiate: 'agreements on a
 let chosen = null;
 let shown = false;
 let timer;
+let drawnWith; // How many had the chosen message when its way was asked for.
+let openedMs = 0;
 
 async function refresh() {
   try {
@@ -64,6 +66,8 @@ function lines(traces) {
 
 async function open(id) {
   chosen = id;
+  drawnWith = live.items.get(id)?.delivered;
+  openedMs = performance.now();
   document.querySelectorAll('#tr-list button').forEach(button => button.setAttribute('aria-pressed', String(button.dataset.trace === id)));
   try {
     draw((await get('/api/trace/' + encodeURIComponent(id))).spans);
@@ -181,6 +185,10 @@ onChange((what, messages, obeyed) => {
   }
   if (shown && what.has('message') && store.message !== null && store.message !== chosen) {
     open(store.message);
+  }
+  if (shown && chosen !== null && live.items.get(chosen)?.delivered !== drawnWith && performance.now() - openedMs > 1000) {
+    open(chosen); // It has gone on.
+    refresh();
   }
   if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('publish')))) {
     refresh();

@@ -41,7 +41,7 @@ export function colourOf(word) {
   }
   const degree = { 'no link': 'bad', '1–2 links': 'warm', '3–7 links': 'accent', '8 links or more': 'blue' };
   const name = word.startsWith('part ') ? PARTS[Number(word.slice(5)) % PARTS.length]
-    : degree[word] ?? HEALTH[word] ?? { peer: 'accent', publisher: 'text', 'not yet': 'idle', 'came later': 'dim', 'has it, its way is forgotten': 'accent', dead: 'dim' }[word]
+    : degree[word] ?? HEALTH[word] ?? { peer: 'accent', publisher: 'text', 'not yet': 'idle', 'came later': 'dim', 'has it, way unknown': 'accent', dead: 'dim' }[word]
       ?? NAT[word] ?? Object.entries(NAT).find(([key]) => word.toUpperCase().includes(key))?.[1] ?? 'faint';
   return colour(name);
 }
