@@ -53,6 +53,10 @@ final class PageSite implements Site {
                     case "GET/api/events" -> {
                         return new WebAnswer.Events(stage.get()::join);
                     }
+                    case "GET/api/scenarios" -> {
+                        return WebAnswer.json(
+                                ScenariosJson.withOverlay(stage.get().scenario()));
+                    }
                     case "GET/api/checks" -> {
                         return WebAnswer.json(stage.get().checks());
                     }
@@ -84,13 +88,15 @@ final class PageSite implements Site {
             case "/api/history" ->
                 WebAnswer.json(HistoryJson.of(shown.testbed().log(), request.number("from", 0, Long.MAX_VALUE, 0), (int)
                         request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
-            case "/api/scenarios" -> WebAnswer.json(ScenariosJson.all());
+            case "/api/scenarios" ->
+                WebAnswer.json(ScenariosJson.with(shown.runs().scenario()));
             case "/api/checks" ->
                 WebAnswer.json(ScenariosJson.checks(shown.runs().checks()));
             case "/api/snapshots" ->
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
-                WebAnswer.json(SourcesJson.traces(traces(shown, request.query().getOrDefault("search", ""))));
+                WebAnswer.json(SourcesJson.traces(
+                        traces(feed.trees(), shown, request.query().getOrDefault("search", ""))));
             case "/api/spread" -> WebAnswer.json(OverlayJson.event("", "", spread(request)));
             case "/api/share" ->
                 shown.runs()
@@ -111,7 +117,7 @@ final class PageSite implements Site {
             String id = trace.group(1);
             return shown.traces()
                     .spans(id)
-                    .or(() -> new MessageTrees(shown.testbed().log()).spans(id))
+                    .or(() -> feed.trees().spans(id))
                     .map(spans -> WebAnswer.json(SourcesJson.spans(id, spans)))
                     .orElseGet(() -> WebAnswer.refusal(404, "there is no trace " + id + " any more"));
         }
@@ -119,9 +125,8 @@ final class PageSite implements Site {
     }
 
     /** The latest messages, and as much else as there is room for: pings are many and would crowd them out. */
-    static List<TraceSource.Trace> traces(Shown shown, String search) {
-        List<TraceSource.Trace> all =
-                new ArrayList<>(new MessageTrees(shown.testbed().log()).traces(search, TRACES_MAX / 2));
+    static List<TraceSource.Trace> traces(TraceSource messages, Shown shown, String search) {
+        List<TraceSource.Trace> all = new ArrayList<>(messages.traces(search, TRACES_MAX / 2));
         all.addAll(shown.traces().traces(search, TRACES_MAX - all.size()));
         all.sort((one, other) -> Long.compare(other.startNs(), one.startNs()));
         return all;
@@ -174,6 +179,7 @@ final class PageSite implements Site {
             case "/api/give-up" -> answered(shown.testbed().giveUp(JsonBytes.field(request.body(), "command")));
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
             case "/api/play" -> begun(shown.runs().play(JsonBytes.field(request.body(), "scenario")));
+            case "/api/play-file" -> begun(shown.runs().playFile(JsonBytes.field(request.body(), "file")));
             case "/api/again" -> {
                 String seed = JsonBytes.field(request.body(), "seed");
                 yield seed.matches("-?[0-9]{1,18}")
