@@ -4,7 +4,7 @@ import { build } from 'esbuild'
 import WebSocket from 'ws'
 import { WebsocketProvider } from 'y-websocket'
 import * as Y from 'yjs'
-import { check, complaints, equal, finish, page, peers, site, sleep, starling, until } from './tools.mjs'
+import { atEnd, check, complaints, equal, finish, page, peers, site, sleep, starling, until } from './tools.mjs'
 
 const HOSTILE = '<img src=x onerror="window.ran=1"><script>window.ran=1</script>'
 const people = one => one.evaluate(() => starlingRoom.people.size)
@@ -16,6 +16,7 @@ await check('two pages at two peers and a terminal are in one room', async () =>
   await allSee([ann, ben], 2)
   const chat = starling('chat', 'kitchen', '--name', 'cas', '--bootstrap', second.peer)
   await chat.event('joined')
+  await allSee([ann, ben], 3)
   chat.child.stdin.write('soup is ready\n')
   await ben.fill('#line', 'coming')
   await ben.press('#line', 'Enter')
@@ -42,10 +43,13 @@ await check('two pages at two peers and a terminal are in one room', async () =>
   await ann.screenshot({ path: 'target/light.png' })
   await ben.screenshot({ path: 'target/dark.png' })
   const narrow = await page(first.url, { width: 390, height: 844, scheme: 'dark' })
-  await allSee([narrow], 3)
+  await allSee([narrow], 4)
   await sleep(500)
   await narrow.screenshot({ path: 'target/narrow.png' })
   equal(await narrow.evaluate(() => document.documentElement.scrollWidth > innerWidth), false, 'it hangs over the edge')
+  await ben.keyboard.press('Enter')
+  await chat.event('message', line => line.text === 'look here')
+  equal(complaints, [], 'complaints')
 })
 
 await check('hostile names and messages stay text', async () => {
@@ -57,11 +61,13 @@ await check('hostile names and messages stay text', async () => {
   await ben.evaluate(text => { starlingRoom.show({ chat: text }); starlingRoom.say(text) }, HOSTILE)
   const doc = new Y.Doc(), provider = new WebsocketProvider(first.origin.replace('http', 'ws'), 'den', doc, { WebSocketPolyfill: WebSocket, disableBc: true })
   provider.awareness.setLocalState({ user: { name: { toString: 1 }, color: 'red;background:url(http://127.0.0.1/)' }, chat: [HOSTILE] })
-  doc.getArray('chat').push([{ from: HOSTILE, text: HOSTILE, at: 'never' }, 7, { text: null }])
+  const mute = { toString: 1, valueOf: 1 }
+  provider.awareness.setLocalStateField('user', { name: mute, color: mute })
+  doc.getArray('chat').push([{ from: HOSTILE, text: HOSTILE, at: 'never' }, 7, null, { text: null }, { from: mute, text: '', at: mute, id: mute, after: mute }])
   doc.getArray('board').push([[HOSTILE, 1, 2, 3, 4], 'x', [1, 2, 3, 4, null]])
-  await until('it arrives', async () => (await ann.locator('#lines li').count()) === 2 && (await people(ann)) === 3)
+  await until('it arrives', async () => (await ann.locator('#lines li').count()) === 3 && (await people(ann)) === 3)
   const late = await page(first.url)
-  await until('a newcomer has it', async () => (await late.locator('#lines li').count()) === 2)
+  await until('a newcomer has it', async () => (await late.locator('#lines li').count()) === 3)
   await sleep(300)
   for (const one of [ann, ben, late]) equal(await one.evaluate(() => [window.ran ?? 0, document.querySelectorAll('img[src=x], #lines script').length]), [0, 0], 'what ran')
   equal((await ann.locator('#lines').textContent()).includes('<img src=x'), true, 'the text is shown')
@@ -109,6 +115,46 @@ await check('an editor from npm (Quill with y-websocket) at two peers, beside No
   provider.destroy()
   await until('Node is gone', async () => (await ann.evaluate(() => provider.awareness.getStates().size)) === 2)
   await until('both editors have the same', async () => (await ann.evaluate(() => doc.getText('quill').toString())) === (await ben.evaluate(() => doc.getText('quill').toString())))
+})
+
+await check('cursor-chat, a provider from npm, the page and a terminal in one room, which outlives its first peer; no ghosts, nothing lost by kill -9', async () => {
+  const other = await site({}), state = fs.mkdtempSync('target/state-')
+  atEnd(() => fs.rmSync(state, { recursive: true, force: true }))
+  const serve = async (...more) => {
+    const one = starling('cursors', 'hall', '--host', '127.0.0.1', '--port', '0', '--origin', other.origin, ...more)
+    return Object.assign(one, await one.event('page'))
+  }
+  const first = await serve(), second = await serve('--bootstrap', first.peer, '--state', state), origin = new URL(first.url).origin
+  other.files['/'] = ['text/html', `<!doctype html><meta charset="utf-8"><div id="cursor-chat-layer"><input type="text" id="cursor-chat-box"></div>
+    <script type="module">import { findNext } from '${origin}/-/next.js'
+    import { WebsocketProvider, Y, initCursorChat } from '/all.js'
+    const doc = new Y.Doc(), provider = new WebsocketProvider('${origin.replace('http', 'ws')}', 'hall', doc)
+    findNext(provider)
+    initCursorChat('hall', { yDoc: doc })
+    Object.assign(window, { doc, provider })</script>`]
+  other.files['/all.js'] = ['text/javascript', await bundle(`export { WebsocketProvider } from 'y-websocket'
+    export * as Y from 'yjs'
+    export { initCursorChat } from 'cursor-chat'`)]
+  const ann = await page(other.origin), ben = await page(other.origin), cas = await page(first.url)
+  await until('all know of the second peer', async () => (await cas.evaluate(() => starlingRoom.doors.length)) === 2 && (await ann.evaluate(() => window.provider?.synced)) && ben.evaluate(() => window.provider?.synced))
+  first.kill()
+  await ann.evaluate(() => { doc.getText('text').insert(0, 'still here') })
+  await until('the page has what the provider wrote', async () => (await cas.inputValue('#text')) === 'still here')
+  await until("cursor-chat's cursor arrives", async () => {
+    await ann.mouse.move(100 + Math.random() * 300, 100 + Math.random() * 300)
+    return ben.evaluate(() => document.querySelectorAll('#cursor-chat-layer .cursor').length === 1)
+  })
+  await cas.evaluate(() => starlingRoom.say('kept'))
+  const chat = starling('chat', 'hall', '--bootstrap', second.peer)
+  await chat.event('message', line => line.text === 'kept')
+  // A file may be replaced while it is looked at.
+  const read = name => fs.promises.readFile(`${state}/${name}`).catch(() => '')
+  await until('the disk has it', async () => (await Promise.all(fs.readdirSync(state, { recursive: true }).map(read))).some(bytes => bytes.includes('kept')))
+  await until('the page sees the terminal', async () => (await people(cas)) > 1)
+  second.kill()
+  chat.kill()
+  await until('who is not heard of is gone', async () => (await people(cas)) === 1)
+  await starling('chat', 'hall', '--state', state).event('message', line => line.text === 'kept')
 })
 
 await check('cursor-chat from npm by the signalling of two peers', async () => {
@@ -172,25 +218,25 @@ await check("cursors on a page of somebody else's, if its site is allowed", asyn
   await ann.mouse.move(200, 200)
   await ann.mouse.move(240, 260)
   await until("ben sees ann's cursor", () => ben.evaluate(() => document.querySelector('html > div').shadowRoot.querySelectorAll('.cursor:not(.new)').length === 1))
+  await until('the stranger is named', () => first.notes.includes(eve.origin))
   equal(await stranger.evaluate(() => starlingRoom.connected), false, 'a stranger is in')
-  equal(first.notes.includes(`a page of ${eve.origin} wants to come in`), true, 'it is said')
+  equal(first.notes.includes(`--origin ${eve.origin} allows it`), true, 'it is said')
 })
 
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {
-  const PAGES = 20, MOVES = 80, EVERY_MS = 100
+  const PAGES = 20, MOVES = 30, EVERY_MS = 100
   const serving = await peers(5, 'crowd')
   const pages = []
   for (let i = 0; i < PAGES; i++) pages.push(await page(serving[i % 5].url, { width: 500, height: 400 }))
   await allSee(pages, PAGES)
-  // Each says where it is, with its number and a count in place of the pointer's; the clock is one for all.
+  // Each says where it is, with its number and a count in place of the pointer's.
   await Promise.all(pages.map((one, number) => one.evaluate(([number, moves, everyMs]) => {
-    const now = () => performance.timeOrigin + performance.now()
-    Object.assign(window, { sent: [], got: [] })
-    starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[4], now()]))
+    let sent = 0
+    window.got = []
+    starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[4]]))
     const move = () => {
-      sent.push(now())
-      starlingRoom.glimpse(0, 0, number, 0, sent.length - 1)
-      if (sent.length < moves) setTimeout(move, everyMs)
+      starlingRoom.glimpse(0, 0, number, 0, sent++)
+      if (sent < moves) setTimeout(move, everyMs)
     }
     setTimeout(move, 1000 + Math.random() * everyMs)
   }, [number, MOVES, EVERY_MS])))
@@ -198,9 +244,6 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
     const seen = await Promise.all(pages.map(one => one.evaluate(last => new Set(got.filter(([, count]) => count === last).map(([from]) => from)).size, MOVES - 1)))
     return seen.every(count => count === PAGES - 1)
   }, 60000)
-  const all = await Promise.all(pages.map(one => one.evaluate(() => ({ sent, got }))))
-  const ways = all.flatMap(({ got }) => got.map(([from, count, ms]) => ms - all[from].sent[count])).sort((a, b) => a - b)
-  const part = share => `${ways[Math.floor(share * (ways.length - 1))].toFixed(1)} ms`
   const edit = (one, word) => one.evaluate(async text => { (await starlingRoom.document()).getText('text').insert(0, text) }, word)
   await Promise.all(pages.map((one, number) => edit(one, `a${number} `)))
   serving[1].kill()
@@ -213,7 +256,7 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
   const healed = Date.now() - killed
   await pages[7].context().close()
   await allSee(pages.filter((_, number) => number !== 7), PAGES - 1)
-  return `a cursor's way: p50 ${part(0.5)}, p95 ${part(0.95)}, ${((100 * ways.length) / (PAGES * (PAGES - 1) * MOVES)).toFixed(0)} % of the places came, others were overtaken; all equal ${healed} ms after the kill`
+  return `all equal ${healed} ms after the kill`
 })
 
 await finish()

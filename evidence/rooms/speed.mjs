@@ -1,20 +1,27 @@
-// How long a cursor's way is among 20 who all move, at 5 peers: 'programs' have sockets alone, 'quiet' pages have room.js and draw nothing, 'pages'
-// are those of 'starling cursors'. In turns, since others may use the machine, too; how long threads of the peers wait for a processor says
-// how much they do. Apart for two at the same peer and at different ones, so that each part of the way is known.
+// How long a cursor's way is among 20 who all move, at 5 peers, until a script has it: 'programs' have sockets alone, so that the time is the
+// peers'; 'quiet' pages have room.js and draw nothing; 'pages' are those of 'starling cursors'; in 'mixed' two are such pages and the others
+// programs, and the way from page to page counts: what somebody sees who does not have everybody's browser on his own machine.
+// The processors that peers and Chromium have used tell whose time it is.
 import fs from 'node:fs'
+import os from 'node:os'
 import WebSocket from 'ws'
-import { check, finish, page, peers, site, sleep, until } from './tools.mjs'
+import { bareBrowser } from './bare.mjs'
+import { atEnd, check, finish, peers, site, sleep, until } from './tools.mjs'
 
-const PEOPLE = 20, PEERS = 5, WARM_MS = 5000, MS = 8000
-const [rounds, everyMs, kinds] = [Number(process.argv[2] ?? 2), Number(process.argv[3] ?? 100), (process.argv[4] ?? 'programs,quiet,pages').split(',')]
+const PEOPLE = 20, PEERS = 5, WARM_MS = 15000, MS = 8000, WANTED_MS = 20, TAKEN_AT_ONCE = 3
+// A place says who and which: each has a column of the page, and goes down in it.
+const APART = 12
+const [rounds, everyMs, kinds] = [Number(process.argv[2] ?? 2), Number(process.argv[3] ?? 100), (process.argv[4] ?? 'programs,mixed,quiet,pages').split(',')]
 
 /** One who points, and writes down when he did and what he sees: who, which, when. */
 class Program {
   #sent = []
   #got = []
+  #taken = 0
   constructor(url, number) {
     this.number = number
     this.socket = new WebSocket(url.replace('http', 'ws'))
+    atEnd(() => this.socket.terminate())
     this.socket.on('open', () => {
       this.socket.send([64])
       const state = `{"user":{"name":"p${number}"}}`
@@ -24,8 +31,12 @@ class Program {
     this.socket.on('message', message => {
       if (message[0] !== 64) return
       const at = performance.timeOrigin + performance.now()
-      this.socket.send([64])
-      for (let i = 2, left = message[1]; left > 0; left--, i += 7) this.#got.push([message[i + 4], message[i + 3] * 256 + message[i + 6], at])
+      if (++this.#taken % TAKEN_AT_ONCE === 0) this.socket.send([64])
+      for (let i = 2, left = message[1]; left > 0; left--, i += 7) {
+        // To the last byte of the client's number.
+        while (message[i] > 127) i++
+        this.#got.push([message[i + 3] / APART, message[i + 4] * 256 + message[i + 5], at])
+      }
     })
   }
   async run(ms) {
@@ -34,7 +45,7 @@ class Program {
     await sleep(Math.random() * everyMs)
     for (; performance.now() < end; await sleep(everyMs)) {
       const count = this.#sent.push(performance.timeOrigin + performance.now()) - 1
-      this.socket.send([64, 0, count >> 8, this.number, 0, count & 255])
+      this.socket.send([64, 0, this.number * APART, count >> 8, count & 255, 0])
     }
     await sleep(500)
     return { first, sent: this.#sent, got: this.#got }
@@ -50,25 +61,25 @@ class Page {
     Object.assign(this, { page, number })
   }
   run(ms) {
-    return this.page.evaluate(async ([number, ms, everyMs]) => {
+    return this.page.evaluate(async ([number, ms, everyMs, apart]) => {
       const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
       if (!window.sent) {
         window.sent = []
-        starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[1] * 256 + bytes[4], performance.timeOrigin + performance.now()]))
+        starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[1] / apart, bytes[2] * 256 + bytes[3], performance.timeOrigin + performance.now()]))
       }
       window.got = []
       const first = sent.length, end = performance.now() + ms
       await sleep(Math.random() * everyMs)
       for (; performance.now() < end; await sleep(everyMs)) {
         const count = sent.push(performance.timeOrigin + performance.now()) - 1
-        starlingRoom.glimpse(0, count >> 8, number, 0, count & 255)
+        starlingRoom.glimpse(0, number * apart, count >> 8, count & 255, 0)
       }
       await sleep(500)
       return { first, sent, got }
-    }, [this.number, ms, everyMs])
+    }, [this.number, ms, everyMs, APART])
   }
   seen() {
-    return this.page.evaluate(() => starlingRoom.people.size)
+    return this.page.evaluate(() => window.starlingRoom?.people.size).catch(() => 0)
   }
 }
 
@@ -87,32 +98,37 @@ const used = children => {
 }
 const part = (all, share) => (all.length ? all[Math.floor(share * (all.length - 1))].toFixed(1) : '–')
 
+console.log(`${os.cpus().length} × ${os.cpus()[0].model} · load ${os.loadavg()[0].toFixed(1)} · each moves every ${everyMs} ms`)
 for (let round = 1; round <= rounds; round++) {
   for (const kind of kinds) {
     await check(`${kind}, round ${round}`, async () => {
       const blank = await site({ '/': ['text/html', '<!doctype html><script type="module">const at = location.hash.slice(1), { Room } = await import(`${at}/-/room.js`)\n'
         + 'window.starlingRoom = new Room(at, "crowd")\nstarlingRoom.show({})</script>'] })
       const serving = await peers(PEERS, 'crowd', '--origin', blank.origin)
-      const people = []
+      const browser = kind === 'programs' ? null : bareBrowser(), people = []
       for (let i = 0; i < PEOPLE; i++) {
         const { url, origin } = serving[i % PEERS]
-        people.push(kind === 'programs' ? new Program(url, i) : new Page(await page(kind === 'quiet' ? `${blank.origin}/#${origin}` : url, { width: 500, height: 400 }), i))
+        const program = kind === 'programs' || (kind === 'mixed' && i >= 2)
+        people.push(program ? new Program(url, i) : new Page(await browser.page(kind === 'quiet' ? `${blank.origin}/#${origin}` : url, 500, 400), i))
       }
       for (const one of people) await until('all are seen', async () => (await one.seen()) === PEOPLE, 60000)
       await Promise.all(people.map(one => one.run(WARM_MS)))
-      const children = serving.map(one => one.child), before = used(children)
+      const children = serving.map(one => one.child), before = used(children), browserBefore = await browser?.used()
       const all = await Promise.all(people.map(one => one.run(MS)))
-      const after = used(children), ways = { 'at the same peer': [], 'at another': [] }
+      const after = used(children), browserAfter = await browser?.used(), ways = []
+      let came = 0
       all.forEach(({ got }, to) => got.forEach(([from, count, at]) => {
-        if (from !== to && count >= all[from].first) ways[to % PEERS === from % PEERS ? 'at the same peer' : 'at another'].push(at - all[from].sent[count])
+        if (from === to || count < all[from].first) return
+        came++
+        if (kind !== 'mixed' || Math.max(from, to) < 2) ways.push(at - all[from].sent[count])
       }))
+      ways.sort((a, b) => a - b)
       const places = all.reduce((sum, { first, sent }) => sum + sent.length - first, 0) * (PEOPLE - 1)
-      const came = Object.values(ways).reduce((sum, some) => sum + some.length, 0)
-      return Object.entries(ways).map(([where, some]) => {
-        some.sort((a, b) => a - b)
-        return `${where} p50 ${part(some, 0.5)}, p95 ${part(some, 0.95)} ms`
-      }).join('; ') + `; ${((100 * came) / places).toFixed(0)} % of ${places} places came, others were overtaken; the peers used ${((after.ranMs - before.ranMs) / (MS + 500)).toFixed(2)} processors`
-        + ` and waited ${((after.waitedMs - before.waitedMs) / (after.times - before.times)).toFixed(1)} ms for one each time`
+      const processors = ms => (ms / (MS + 500)).toFixed(2)
+      const chromium = Object.keys(browserAfter ?? {}).sort().map(what => `${what} ${processors(1000 * (browserAfter[what] - browserBefore[what]))}`)
+      return `p50 ${part(ways, 0.5)}, p95 ${part(ways, 0.95)} ms, ${part(ways, 0.95) <= WANTED_MS ? 'within' : 'NOT within'} the ${WANTED_MS} that are wanted;`
+        + ` ${((100 * came) / places).toFixed(0)} % of ${places} places came, others were overtaken; processors used: peers ${processors(after.ranMs - before.ranMs)}`
+        + `${browser ? `, Chromium's ${chromium.join(', ')}` : ''}; the peers waited ${((after.waitedMs - before.waitedMs) / (after.times - before.times)).toFixed(1)} ms for one each time`
     })
   }
 }

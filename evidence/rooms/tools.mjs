@@ -24,6 +24,9 @@ export async function check(name, body) {
   }
 }
 
+/** What is to be done when the check is over. */
+export const atEnd = end => running.add(end)
+
 async function endAll() {
   for (const end of [...running].reverse()) await end()
   running.clear()

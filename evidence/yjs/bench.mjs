@@ -1,49 +1,109 @@
-// Yjs's part of the benchmark: bench.mjs EDITS.json ROUNDS prints as JSON lines what Bench.java prints.
-import { readFileSync } from 'node:fs'
+// Yjs's part of the benchmark; Bench.java takes the same arguments, does the same and prints the same lines of JSON.
+//   bench.mjs FORMAT EDITS.json ROUNDS     with node --expose-gc
+//   bench.mjs FORMAT STATE                 loads one document, as the first thing that the process does
+import { createHash } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
 import * as Y from 'yjs'
 
-const tests = JSON.parse(readFileSync(process.argv[2]))
-const cpu = () => { const used = process.cpuUsage(); return (used.user + used.system) / 1000 }
+const [format, file, rounds] = process.argv.slice(2)
+const [event, apply, encode] = format === '2' ? ['updateV2', Y.applyUpdateV2, Y.encodeStateAsUpdateV2] : ['update', Y.applyUpdate, Y.encodeStateAsUpdate]
+// Of small documents many, so that what else the heap does counts for little.
+const FEW = 20, MANY = 1000, SMALL = 100_000
 
-const play = edits => {
-  const docs = [new Y.Doc(), new Y.Doc()]
-  let sent = 0
-  docs.forEach((doc, at) => {
-    doc.clientID = 1000 + at
-    doc.on('update', (update, origin) => {
-      sent += update.length
-      if (edits[0][0] >= 2 && edits[0][0] < 4 && origin !== 'remote') Y.applyUpdate(docs[1 - at], update, 'remote')
-    })
-  })
-  const [text, array, map] = [docs[0].getText('t'), docs[0].getArray('a'), docs[0].getMap('m')]
-  const texts = docs.map(doc => doc.getText('t'))
-  for (const [kind, at, what, value] of edits) {
-    if (kind === 0) {
-      if (what && value) docs[0].transact(() => { text.delete(at, what); text.insert(at, value) })
-      else if (what) text.delete(at, what)
-      else text.insert(at, value)
-    } else if (kind === 1) array.insert(at, [what])
-    else if (kind < 4) texts[kind - 2].insert(at, value)
-    else {
-      const one = new Y.Doc()
-      one.clientID = 5000 + at
-      one.getMap('m').set('v', what)
-      Y.applyUpdate(docs[0], Y.encodeStateAsUpdate(one), 'remote')
-      map.size
-    }
+/** Numbers of 32 bits in no order, as if they were drawn. */
+const open = number => {
+  const doc = new Y.Doc()
+  doc.clientID = Math.imul(number + 1, 2654435761) >>> 0
+  return { doc, text: doc.getText('text'), array: doc.getArray('array'), map: doc.getMap('map') }
+}
+const play = ({ text, array, map }, edits) => {
+  for (const [kind, at, what] of edits) {
+    if (kind === 0) text.insert(at, what)
+    else if (kind === 1) text.delete(at, what)
+    else if (kind === 2) array.insert(at, what)
+    else map.set(at, what)
   }
-  return { doc: docs[0], sent }
+}
+const read = ({ text, array, map }) => [text.toString(), array.toArray(), map.toJSON()]
+const timed = work => {
+  const before = performance.now(), result = work()
+  return [performance.now() - before, result]
+}
+const load = state => {
+  const copy = open(-2)
+  apply(copy.doc, state)
+  return copy
 }
 
-for (let round = 1; round <= Number(process.argv[3]); round++) {
-  for (const [name, edits] of Object.entries(tests)) {
-    const before = cpu()
-    const { doc, sent } = play(edits)
-    const edited = cpu()
-    const state = Y.encodeStateAsUpdate(doc)
-    const encoded = cpu()
-    const copy = new Y.Doc()
-    Y.applyUpdate(copy, state)
-    console.log(JSON.stringify({ round, name, edit: edited - before, load: cpu() - encoded, sent, bytes: state.length }))
+/** Each gives the time, what was read in the end, the document and the updates. */
+const kinds = {
+  alone({ people }) {
+    const one = open(0)
+    let sent = 0
+    one.doc.on(event, update => { sent += update.length })
+    return [...timed(() => (play(one, people[0]), read(one))), one, sent]
+  },
+  copied({ people }) {
+    const one = open(0), other = open(1), updates = []
+    one.doc.on(event, update => updates.push(update))
+    other.doc.on(event, () => {})
+    return [...timed(() => {
+      play(one, people[0])
+      for (const update of updates) apply(other.doc, update)
+      return read(other)
+    }), one, updates.reduce((sum, update) => sum + update.length, 0)]
+  },
+  two({ start, people }) {
+    const both = [open(0), open(1)]
+    let sent = 0
+    both.forEach(({ doc }, at) => doc.on(event, (update, origin) => {
+      if (origin === null) sent += update.length, apply(both[1 - at].doc, update, 'remote')
+    }))
+    both[0].text.insert(0, start)
+    return [...timed(() => {
+      both.forEach((one, at) => one.doc.transact(() => play(one, people[at])))
+      return read(both[0])
+    }), both[0], sent]
+  },
+  crowd({ people }) {
+    const updates = [], one = open(-3)
+    people.forEach((edits, at) => {
+      const person = open(at)
+      person.doc.on(event, update => updates.push(update))
+      play(person, edits)
+    })
+    one.doc.on(event, () => {})
+    return [...timed(() => {
+      one.doc.transact(() => { for (const update of updates) apply(one.doc, update) })
+      return read(one)
+    }), one, updates.reduce((sum, update) => sum + update.length, 0)]
+  },
+}
+
+const heap = () => {
+  gc()
+  gc()
+  return process.memoryUsage().heapUsed
+}
+const memory = (state, count = FEW) => {
+  const before = heap(), copies = Array.from({ length: count }, () => load(state)), each = (heap() - before) / copies.length
+  copies.length = 0
+  return each < SMALL && count === FEW ? memory(state, MANY) : each
+}
+
+if (!rounds) {
+  const state = readFileSync(file)
+  console.log(JSON.stringify({ cold: timed(() => read(load(state)))[0] }))
+} else {
+  const tests = JSON.parse(readFileSync(file)), states = new Map()
+  for (let round = 1; round <= Number(rounds); round++) {
+    for (const [name, test] of Object.entries(tests)) {
+      const [edit, content, { doc }, sent] = kinds[test.kind](test), state = encode(doc)
+      states.set(name, state)
+      const hash = createHash('sha256').update(JSON.stringify(content)).digest('hex')
+      console.log(JSON.stringify({ round, name, edit, load: timed(() => read(load(state)))[0], sent, bytes: state.length, hash }))
+    }
   }
+  for (const [name, state] of states) console.log(JSON.stringify({ name, memory: memory(state) }))
+  writeFileSync(`${file}.state`, [...states.values()].at(-1))
 }

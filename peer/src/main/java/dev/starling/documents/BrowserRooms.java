@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BrowserRooms implements AutoCloseable {
     private static final int NAME_CHARS_MAX = 256;
+    private static final int SYNC = 0;
     private static final int FORBIDDEN = 4403;
     private static final int TRY_LATER = 1013;
     private static final long LOOK_NS = 10_000_000_000L;
@@ -38,6 +40,8 @@ public final class BrowserRooms implements AutoCloseable {
         final OpenDocument document;
         int browsers;
         long idleFromNs;
+        /** What browsers have added to its weight; under the document's lock. */
+        long written;
 
         Held(OpenDocument document) {
             this.document = document;
@@ -57,6 +61,9 @@ public final class BrowserRooms implements AutoCloseable {
     private final Map<Key, Held> rooms = new LinkedHashMap<>();
     private List<String> doors = List.of();
     private long nowNs;
+    /** The sum of what is written in each room. */
+    private final AtomicLong written = new AtomicLong();
+
     private volatile boolean closed;
 
     private BrowserRooms(Peer peer, BrowserRoomsOptions options) {
@@ -192,6 +199,10 @@ public final class BrowserRooms implements AutoCloseable {
         if (room != null) {
             host.count("rooms-left");
             room.document.close();
+            // A store holds on to what it has kept.
+            if (host.store().isEmpty()) {
+                written.addAndGet(-room.document.with(closed -> room.written));
+            }
         }
     }
 
@@ -254,7 +265,24 @@ public final class BrowserRooms implements AutoCloseable {
 
         @Override
         public void said(Bytes message) {
-            presence.give(new RoomInput.Said(visitor, message));
+            if (message.isEmpty() || message.at(0) != SYNC) {
+                presence.give(new RoomInput.Said(visitor, message));
+                return;
+            }
+            room.document.with(document -> {
+                long before = document.weight();
+                long most = document.weightMax();
+                document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - written.get())));
+                try {
+                    presence.give(new RoomInput.Said(visitor, message));
+                } finally {
+                    document.weightMax(most);
+                    long more = Math.max(-room.written, document.weight() - before);
+                    room.written += more;
+                    written.addAndGet(more);
+                }
+                return true;
+            });
         }
 
         /** The protocol has binary messages alone. */

@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** Which rooms browsers find, who comes in, and how much of everything there may be. */
 public final class BrowserRoomsOptions {
     private static final int ROOMS_MAX = 200;
+    private static final long WEIGHT_MAX = 512L << 20;
     private static final Duration IDLE = Duration.ofHours(24);
 
     private @Nullable BiFunction<String, String, Optional<OpenDocument>> opening;
     private RoomConfig limits = RoomConfig.DEFAULT;
     private int roomsMax = ROOMS_MAX;
     private Duration idle = IDLE;
+    private long weightMax = WEIGHT_MAX;
 
     BrowserRoomsOptions() {}
 
@@ -49,6 +51,16 @@ public final class BrowserRoomsOptions {
     public BrowserRoomsOptions idle(Duration value) {
         idle = value;
         return this;
+    }
+
+    /** How much memory that takes which browsers write into all rooms together, in bytes; 512 MiB unless set. */
+    public BrowserRoomsOptions weightMax(long value) {
+        weightMax = value;
+        return this;
+    }
+
+    long weightMax() {
+        return weightMax;
     }
 
     @Nullable

@@ -1,6 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -96,7 +97,7 @@ public final class Documents {
         }
         try {
             document.answer(stream);
-        } catch (PeerException gone) {
+        } catch (PeerException | MalformedUpdate gone) {
             // Whoever asked asks again, or somebody else.
             host.count("documents-not-compared");
         }

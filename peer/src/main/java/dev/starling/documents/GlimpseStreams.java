@@ -9,6 +9,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rooms.RoomInput;
+import dev.starling.rooms.RoomMachine;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Glimpses between neighbours in a room, on a stream for each way. The topic would have each of them signed, checked by everybody and passed on
- * to all who have it already. Whoever wants them opens the stream, and answers each message by a byte.
+ * to all who have it already. Whoever wants them opens the stream, and answers every third message by a byte.
  */
 final class GlimpseStreams {
     static final String PROTOCOL = "/starling/glimpses/1.0.0";
@@ -122,7 +123,9 @@ final class GlimpseStreams {
             try {
                 stream.write(room.id().toArray());
                 while (!over) {
-                    machine.accept(new RoomInput.Glimpsed(from, read(stream)));
+                    for (int i = 0; i < RoomMachine.TAKEN_AT_ONCE; i++) {
+                        machine.accept(new RoomInput.Glimpsed(from, read(stream)));
+                    }
                     stream.write(TOOK);
                 }
             } finally {

@@ -17,11 +17,19 @@ final class Kept {
     private final Consumer<String> counts;
     private final List<Bytes> changes = new ArrayList<>();
 
-    /** Reads what the last life left into the document, which nobody listens to yet. */
+    /** Whether something is missing on the shelf, and what the document weighed when it had no room there. */
+    private boolean behind;
+
+    private long tooHeavy = Long.MAX_VALUE;
+
+    /** Reads what is there into the document, which nobody listens to yet. */
     Kept(Shelf shelf, Document document, Consumer<String> counts) {
         this.shelf = shelf;
         this.document = document;
         this.counts = counts;
+        long most = document.weightMax();
+        // What we have written ourselves may be more than we take from others.
+        document.weightMax(Long.MAX_VALUE);
         Bytes whole = shelf.whole();
         if (!whole.isEmpty()) {
             read(whole);
@@ -30,6 +38,7 @@ final class Kept {
             read(change);
             changes.add(change);
         });
+        document.weightMax(most);
     }
 
     private void read(Bytes update) {
@@ -41,7 +50,8 @@ final class Kept {
     }
 
     void changed(byte[] update) {
-        if (update.length > Shelf.RECORD_BYTES_MAX || changes.size() >= CHANGES_MAX) {
+        if (behind || update.length > Shelf.RECORD_BYTES_MAX || changes.size() >= CHANGES_MAX) {
+            behind = true;
             settle();
             return;
         }
@@ -50,15 +60,28 @@ final class Kept {
         changes.add(change);
     }
 
+    /** Whether the shelf was given everything. */
+    boolean isWhole() {
+        return !behind;
+    }
+
     /** Writes the whole; the changes are in it. */
     void settle() {
-        byte[] state = document.state();
-        if (state.length > Shelf.WHOLE_BYTES_MAX) {
-            counts.accept("documents-too-long-to-keep");
+        if (!behind && changes.isEmpty()) {
             return;
         }
-        shelf.whole(Bytes.wrap(state));
-        changes.forEach(shelf::remove);
-        changes.clear();
+        if (document.weight() < tooHeavy) {
+            byte[] state = document.state();
+            if (state.length <= Shelf.WHOLE_BYTES_MAX) {
+                shelf.whole(Bytes.wrap(state));
+                changes.forEach(shelf::remove);
+                changes.clear();
+                behind = false;
+                tooHeavy = Long.MAX_VALUE;
+                return;
+            }
+            tooHeavy = document.weight();
+        }
+        counts.accept("documents-too-long-to-keep");
     }
 }

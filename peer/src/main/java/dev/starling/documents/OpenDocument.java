@@ -4,7 +4,9 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.document.Document;
 import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -21,9 +23,12 @@ import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -40,12 +45,17 @@ public final class OpenDocument implements AutoCloseable {
 
     /** The longest document that is sent at once. */
     private static final int FRAME_BYTES_MAX = 64 << 20;
+    /** Read before anybody has shown that he knows the secret; enough for 100,000 clients. */
+    private static final int VECTOR_BYTES_MAX = 1 << 20;
     /** Longer changes are fetched by those who hear of them. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
     private static final long LOOK_NS = 1_000_000_000L;
     /** With one neighbour by chance, in case that something was lost on its way. */
     private static final long COMPARE_NS = 30 * LOOK_NS;
+
+    /** So long a change that is too long for the topic may take to get to our neighbours. */
+    private static final long FETCH_NS = 16 * LOOK_NS;
 
     private static final int CLIENT_BITS = 32;
     private static final int SHELF_CHARS = 28;
@@ -68,7 +78,7 @@ public final class OpenDocument implements AutoCloseable {
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
-    private final Kept kept;
+    private final @Nullable Kept kept;
 
     /** Guards the document and what follows. */
     private final Object lock = new Object();
@@ -76,6 +86,19 @@ public final class OpenDocument implements AutoCloseable {
     private final Document document;
     private final Chance random;
     private final Set<PeerId> compared = new HashSet<>();
+    private final Untold untold;
+    private final Retry gap = new Retry(COMPARE_NS);
+    private final Retry fetching = new Retry(COMPARE_NS);
+    private final Map<String, History> histories = new LinkedHashMap<>();
+    private final List<GroupCarrier> groups = new ArrayList<>();
+    /** Who has told of a change that is too long for the topic, and until when it is asked for. */
+    private @Nullable PeerId fetchFrom;
+
+    private long fetchUntilNs = Long.MIN_VALUE;
+    /** What the last update of others has changed here. */
+    private byte @Nullable [] news;
+
+    private long nowNs;
     private boolean caughtUp;
     private long compareNs;
     private boolean over;
@@ -91,7 +114,10 @@ public final class OpenDocument implements AutoCloseable {
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
         glimpses = new GlimpseStreams(peer, host, room, random, this::give);
-        kept = new Kept(host.shelf("doc-" + room.id().hex().substring(0, SHELF_CHARS)), document, host::count);
+        untold = new Untold(random);
+        kept = host.store().isEmpty()
+                ? null
+                : new Kept(host.shelf("doc-" + room.id().hex().substring(0, SHELF_CHARS)), document, host::count);
         document.onUpdate(this::changed);
         changes = host.inbox(
                 "changes of " + room.name(),
@@ -153,6 +179,42 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
+     * Waits until all edits so far are on disk, where they outlast a crash. They get there without this, a moment later.
+     *
+     * @return false for a peer without a store, a document that is too long for it, or a disk that does not take it in time
+     */
+    public boolean keep(Duration timeout) {
+        synchronized (lock) {
+            if (kept == null || !kept.isWhole()) {
+                return false;
+            }
+        }
+        Pending<Boolean> durable = host.pending();
+        host.store().orElseThrow().whenDurable(durable::complete);
+        return durable.await(timeout).orElse(false);
+    }
+
+    /** The list of this name as messages that are read in causal order; the same each time. */
+    public History history(String name) {
+        synchronized (lock) {
+            return histories.computeIfAbsent(
+                    name, any -> new History(this, document.array(name), random, host::count, nowNs));
+        }
+    }
+
+    /**
+     * Has a group of the Stream Relay Protocol carry it, too: for members that no stream reaches. They call this themselves, and need the
+     * document's secret beside the group's.
+     */
+    public OpenDocument over(Cluster group) {
+        GroupCarrier carrier = new GroupCarrier(this, group, host, room, random);
+        synchronized (lock) {
+            groups.add(carrier);
+        }
+        return this;
+    }
+
+    /**
      * Who has it open, here, at other peers and in browsers, and what they show of themselves. Others who have called this are seen from
      * then on.
      */
@@ -183,9 +245,14 @@ public final class OpenDocument implements AutoCloseable {
 
     /** Under the lock: a change of ours, or of others. */
     private void changed(byte[] update, @Nullable Object origin) {
-        kept.changed(update);
-        if (origin != Origin.OTHERS) {
+        if (kept != null) {
+            kept.changed(update);
+        }
+        if (origin == Origin.OTHERS) {
+            news = update;
+        } else {
             publish(update);
+            groups.forEach(group -> group.changed(update));
         }
         changes.put(origin != null);
         if (presence != null) {
@@ -216,8 +283,22 @@ public final class OpenDocument implements AutoCloseable {
         }
         byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
         switch (opened[0]) {
-            case UPDATE -> apply(content);
-            case NEWS -> comparing.put(() -> compare(message.via()));
+            case UPDATE -> {
+                synchronized (lock) {
+                    if (apply(content)) {
+                        untold.heard(content);
+                    }
+                }
+            }
+            case NEWS -> {
+                synchronized (lock) {
+                    // He passes this on before he has the change himself: he is asked again.
+                    fetchFrom = message.via();
+                    fetchUntilNs = nowNs + FETCH_NS;
+                    fetching.isDue(false, nowNs);
+                }
+                comparing.put(() -> compare(message.via()));
+            }
             case PRESENCE -> give(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
             default -> host.count("documents-unreadable");
         }
@@ -234,16 +315,20 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** Whether it has changed anything here. */
+    /** Under the lock; whether it was an update that there is room for. */
     private boolean apply(byte[] update) {
-        synchronized (lock) {
-            byte[] before = document.stateVector();
-            try {
-                document.apply(update, Origin.OTHERS);
-            } catch (MalformedUpdate wrong) {
-                host.count("documents-malformed");
+        news = null;
+        long dropped = document.dropped();
+        try {
+            document.apply(update, Origin.OTHERS);
+            return true;
+        } catch (MalformedUpdate wrong) {
+            host.count(wrong instanceof DocumentFull ? "documents-full" : "documents-malformed");
+            return false;
+        } finally {
+            if (document.dropped() > dropped) {
+                host.count("documents-waiting-dropped");
             }
-            return !Arrays.equals(before, document.stateVector());
         }
     }
 
@@ -257,6 +342,17 @@ public final class OpenDocument implements AutoCloseable {
             if (over) {
                 return;
             }
+            nowNs = now;
+            untold.due(now)
+                    // Of a long one all have heard, and fetch it.
+                    .filter(update -> update.length < MESSAGE_BYTES_MAX || now > fetchUntilNs + FETCH_NS)
+                    .ifPresent(this::publish);
+            groups.forEach(group -> group.time(now));
+            for (History history : histories.values()) {
+                if (history.time(now)) {
+                    changes.put(true);
+                }
+            }
             if (presence != null) {
                 presence.time(now);
                 glimpses.look(neighbours, now);
@@ -267,7 +363,12 @@ public final class OpenDocument implements AutoCloseable {
                     comparing.put(() -> compare(neighbour));
                 }
             }
-            if (!neighbours.isEmpty() && now >= compareNs) {
+            PeerId teller = fetchFrom;
+            if (fetching.isDue(now < fetchUntilNs, now) && teller != null) {
+                comparing.put(() -> compare(teller));
+            }
+            boolean lacking = gap.isDue(document.isWaiting(), now);
+            if (!neighbours.isEmpty() && (lacking || now >= compareNs)) {
                 compareNs = now + COMPARE_NS;
                 PeerId any = neighbours.get(random.nextInt(neighbours.size()));
                 comparing.put(() -> compare(any));
@@ -282,11 +383,11 @@ public final class OpenDocument implements AutoCloseable {
             stream.timeout(PATIENCE);
             stream.write(room.id().toArray());
             write(stream, with(Document::stateVector));
-            byte[] news = read(stream);
-            byte[] theirs = read(stream);
+            byte[] lacking = read(stream, FRAME_BYTES_MAX);
+            byte[] theirs = read(stream, VECTOR_BYTES_MAX);
             write(stream, with(mine -> mine.difference(theirs)));
             stream.closeWrite();
-            took(news);
+            took(lacking);
             // The end tells that the other side has taken it in.
             return stream.read().length == 0;
         } catch (PeerException | MalformedUpdate notNow) {
@@ -313,10 +414,10 @@ public final class OpenDocument implements AutoCloseable {
 
     /** Somebody asks. */
     void answer(Stream stream) {
-        byte[] theirs = read(stream);
+        byte[] theirs = read(stream, VECTOR_BYTES_MAX);
         write(stream, with(mine -> mine.difference(theirs)));
         write(stream, with(Document::stateVector));
-        took(read(stream));
+        took(read(stream, FRAME_BYTES_MAX));
         stream.close();
     }
 
@@ -324,12 +425,13 @@ public final class OpenDocument implements AutoCloseable {
      * What a neighbour had and we had not. Whoever was in company before tells it to the others there: it was written while they were
      * apart. Somebody who has only come does not, since they all know it.
      */
-    private void took(byte[] difference) {
-        boolean news = apply(difference);
+    void took(byte[] difference) {
         synchronized (lock) {
-            if (news && caughtUp) {
-                publish(difference);
+            apply(difference);
+            if (news != null && caughtUp) {
+                untold.got(news, nowNs);
             }
+            news = null;
             caughtUp = true;
         }
     }
@@ -342,9 +444,9 @@ public final class OpenDocument implements AutoCloseable {
                 .array());
     }
 
-    private byte[] read(Stream stream) {
+    private byte[] read(Stream stream, int bytesMax) {
         int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
-        if (length < 0 || length > FRAME_BYTES_MAX) {
+        if (length < 0 || length > bytesMax) {
             stream.reset();
             throw new PeerException(PeerException.Code.TOO_LARGE, "a document of " + length + " bytes");
         }
@@ -383,6 +485,7 @@ public final class OpenDocument implements AutoCloseable {
 
     /** The peer ends, or the document is closed; false when it was over already. */
     boolean left() {
+        List<GroupCarrier> carriers;
         synchronized (lock) {
             if (over) {
                 return false;
@@ -391,8 +494,12 @@ public final class OpenDocument implements AutoCloseable {
                 presence.close();
             }
             over = true;
-            kept.settle();
+            if (kept != null) {
+                kept.settle();
+            }
+            carriers = List.copyOf(groups);
         }
+        carriers.forEach(GroupCarrier::close);
         changes.close();
         comparing.close();
         glimpses.close();

@@ -30,11 +30,11 @@ public interface Shelf {
     /** Takes a record out. */
     void remove(Bytes record);
 
-    /** The whole piece that the last life left; empty when there is none. */
+    /** The whole piece as it was given last, in this life or an earlier one; empty when there is none. */
     Bytes whole();
 
     /**
-     * Replaces the whole piece.
+     * Replaces the whole piece. It is durable before any record is gone that was taken out afterwards.
      *
      * @throws IllegalArgumentException beyond {@link #WHOLE_BYTES_MAX}
      */

@@ -2,7 +2,6 @@ package dev.starling.document;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -27,14 +26,16 @@ final class Arrivals {
     }
 
     private final Transaction transaction;
-    private final TreeMap<Replica, Row> rows = new TreeMap<>(Comparator.comparingLong(client -> client.id));
+    private final TreeMap<Replica, Row> rows = new TreeMap<>(Store.HIGHEST_FIRST);
     private final Map<Replica, List<Struct>> left = new HashMap<>();
     /** Up to which clock of a client something is missing. */
     private final Map<Replica, Long> missing = new HashMap<>();
 
     private Arrivals(Transaction transaction, Map<Replica, List<Struct>> structs) {
         this.transaction = transaction;
-        structs.forEach((client, row) -> rows.put(client, new Row(row)));
+        for (Map.Entry<Replica, List<Struct>> row : structs.entrySet()) {
+            rows.put(row.getKey(), new Row(row.getValue()));
+        }
     }
 
     /**
@@ -47,7 +48,7 @@ final class Arrivals {
     static Waiting integrate(Transaction transaction, Map<Replica, List<Struct>> structs) {
         Arrivals arrivals = new Arrivals(transaction, structs);
         while (!arrivals.rows.isEmpty()) {
-            arrivals.integrate(arrivals.rows.lastKey());
+            arrivals.integrate(arrivals.rows.firstKey());
         }
         return new Waiting(arrivals.left, arrivals.missing);
     }
@@ -70,7 +71,7 @@ final class Arrivals {
                 continue;
             }
             long known = current.client.next() - current.clock;
-            if (!(current instanceof Skipped) && (known == 0 || known < current.length)) {
+            if (!(current instanceof Skipped) && known < current.length) {
                 current.integrate(transaction, known);
             }
             current = needing.isEmpty() ? take(client) : needing.pop();

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +113,9 @@ public final class Change {
         Map<String, Entry> all = new LinkedHashMap<>();
         for (String key : keys) {
             Item now = key == null ? null : node.entry(key);
+            while (now != null && transaction.comesLater(now)) {
+                now = now.left;
+            }
             if (key == null || now == null) {
                 continue;
             }
@@ -121,11 +123,11 @@ public final class Change {
             while (before != null && transaction.adds(before)) {
                 before = before.left;
             }
-            boolean was = before != null && (!before.isDeleted() || transaction.deletes(before));
+            boolean was = before != null && transaction.wasThere(before);
             Object value = was && before != null ? before.content.value(before.length - 1) : null;
-            if (now.isDeleted() && was) {
+            if (!transaction.isThere(now) && was) {
                 all.put(key, new Entry(Action.DELETED, value));
-            } else if (!now.isDeleted() && transaction.adds(now)) {
+            } else if (transaction.isThere(now) && transaction.adds(now)) {
                 all.put(key, new Entry(was ? Action.UPDATED : Action.ADDED, value));
             }
         }
@@ -139,28 +141,25 @@ public final class Change {
 
     private List<Delta> listSteps() {
         List<Delta> steps = new ArrayList<>();
+        List<@Nullable Object> inserted = new ArrayList<>();
         for (Item item = node.first; item != null; item = item.right) {
-            boolean gone = item.isDeleted();
-            if (gone && transaction.deletes(item) && !transaction.adds(item)) {
-                Delta last = steps.isEmpty() ? null : steps.getLast();
+            boolean was = item.content.counts() && transaction.wasThere(item);
+            boolean is = item.content.counts() && transaction.isThere(item);
+            Delta last = steps.isEmpty() ? null : steps.getLast();
+            if (was && is) {
+                long before = last instanceof Delta.Retain retain ? retain.length() : 0;
+                join(steps, before > 0, new Delta.Retain(before + item.length));
+            } else if (was) {
                 long before = last instanceof Delta.Delete(long length) ? length : 0;
                 join(steps, before > 0, new Delta.Delete(before + item.length));
-            } else if (!gone && transaction.adds(item)) {
-                List<@Nullable Object> values = new ArrayList<>();
-                boolean joins = !steps.isEmpty() && steps.getLast() instanceof Delta.Insert;
-                if (joins && steps.getLast() instanceof Delta.Insert(Object present, Map<String, ?> none)) {
-                    values.addAll((List<?>) Objects.requireNonNull(present));
+            } else if (is) {
+                if (!(last instanceof Delta.Insert)) {
+                    inserted = new ArrayList<>();
+                    steps.add(new Delta.Insert(inserted));
                 }
                 for (long i = 0; i < item.length; i++) {
-                    values.add(item.content.value(i));
+                    inserted.add(item.content.value(i));
                 }
-                join(steps, joins, new Delta.Insert(values));
-            } else if (!gone) {
-                long before =
-                        !steps.isEmpty() && steps.getLast() instanceof Delta.Retain(long length, Map<String, ?> none)
-                                ? length
-                                : 0;
-                join(steps, before > 0, new Delta.Retain(before + item.length));
             }
         }
         if (!steps.isEmpty() && steps.getLast() instanceof Delta.Retain) {

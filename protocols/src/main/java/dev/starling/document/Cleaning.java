@@ -1,33 +1,38 @@
 package dev.starling.document;
 
+import java.util.List;
+
 /** What happens to a document after a transaction: deleted content is let go, and what belongs together grows together. */
 final class Cleaning {
     private Cleaning() {}
 
     static void after(Transaction transaction, boolean collecting) {
+        Store store = transaction.document().store();
         Ranges deleted = transaction.deleted();
+        List<Replica> clients = deleted.clients();
         if (collecting) {
-            for (Replica client : deleted.clients()) {
+            for (Replica client : clients) {
                 collect(client, deleted.of(client));
             }
         }
-        for (Replica client : deleted.clients()) {
-            mergeDeleted(client, deleted.of(client));
+        for (Replica client : clients) {
+            mergeDeleted(client, deleted.of(client), store);
         }
-        for (Replica client : transaction.grown()) {
-            int first = Math.max(1, client.find(client.before(transaction)));
+        for (Transaction.Growth growth : transaction.grown()) {
+            Replica client = growth.client;
+            int first = Math.max(1, client.find(growth.before));
             for (int i = client.size() - 1; i >= first; i--) {
-                i -= client.mergeToLeft(i);
+                i -= client.mergeToLeft(i, store);
             }
         }
         for (Item rest : transaction.split().reversed()) {
             Replica client = rest.client;
             int index = client.find(rest.clock);
-            if (index + 1 < client.size() && client.mergeToLeft(index + 1) > 1) {
+            if (index + 1 < client.size() && client.mergeToLeft(index + 1, store) > 1) {
                 continue;
             }
             if (index > 0) {
-                client.mergeToLeft(index);
+                client.mergeToLeft(index, store);
             }
         }
     }
@@ -48,11 +53,11 @@ final class Cleaning {
     }
 
     /** From the right to the left, since what is merged leaves the store. */
-    private static void mergeDeleted(Replica client, Ranges.Spans spans) {
+    private static void mergeDeleted(Replica client, Ranges.Spans spans, Store store) {
         for (int i = spans.size() - 1; i >= 0; i--) {
             int at = Math.min(client.size() - 1, 1 + client.find(spans.until(i) - 1));
             while (at > 0 && client.at(at).clock >= spans.from(i)) {
-                at -= 1 + client.mergeToLeft(at);
+                at -= 1 + client.mergeToLeft(at, store);
             }
         }
     }

@@ -16,12 +16,13 @@ final class Collected extends Struct {
     }
 
     @Override
-    boolean merge(Struct next) {
-        if (next instanceof Collected) {
-            length += next.length;
-            return true;
-        }
-        return false;
+    boolean isContinuedBy(Struct next) {
+        return next instanceof Collected;
+    }
+
+    @Override
+    void merge(Struct next) {
+        length += next.length;
     }
 
     @Override

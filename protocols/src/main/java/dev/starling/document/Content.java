@@ -4,12 +4,15 @@ import dev.starling.core.Bytes;
 import dev.starling.document.wire.Json;
 import dev.starling.document.wire.StructWriter;
 import dev.starling.document.wire.Undefined;
-import java.util.ArrayList;
+import dev.starling.document.wire.Values;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What an item holds. Its kinds are numbered as on the wire. */
-abstract sealed class Content {
+abstract sealed class Content
+        permits Run, Content.Deleted, Content.Binary, Content.Embed, Content.Format, Content.Nested, Content.Sub {
     abstract int ref();
 
     long length() {
@@ -26,8 +29,18 @@ abstract sealed class Content {
         throw new IllegalStateException("one unit cannot be split");
     }
 
-    boolean merge(Content next) {
+    /** Whether it can be one with content of its kind. */
+    boolean grows() {
         return false;
+    }
+
+    /** Itself, or a copy where many items have it: one that may be changed. */
+    Content own() {
+        return this;
+    }
+
+    void merge(Content next) {
+        throw new IllegalStateException("one unit stays one");
     }
 
     /** It is in a document now. */
@@ -44,7 +57,12 @@ abstract sealed class Content {
     /** What a reader finds at one of its units. */
     @Nullable
     Object value(long at) {
-        throw new IllegalStateException("nothing to read");
+        return null;
+    }
+
+    /** Bytes of memory that it takes, about; halves have together what the whole had. */
+    long weight() {
+        return 0;
     }
 
     /** The same once more, for what is brought back. */
@@ -81,12 +99,13 @@ abstract sealed class Content {
         }
 
         @Override
-        boolean merge(Content next) {
-            if (next instanceof Deleted more) {
-                length += more.length;
-                return true;
-            }
-            return false;
+        boolean grows() {
+            return true;
+        }
+
+        @Override
+        void merge(Content next) {
+            length += ((Deleted) next).length;
         }
 
         @Override
@@ -106,66 +125,113 @@ abstract sealed class Content {
         }
     }
 
-    /** Values one after another: as JSON each, in documents of old versions, or as they are. */
-    static final class Row extends Content {
-        private final boolean json;
-        private List<@Nullable Object> values;
+    /** Values one after another: whole numbers of 32 bits, or any. */
+    static sealed class Row extends Run {
+        Row(Object units, int from, int size) {
+            super(units, from, size);
+        }
 
-        Row(List<@Nullable Object> values, boolean json) {
-            this.values = values;
-            this.json = json;
+        static Row of(List<@Nullable Object> values) {
+            return new Row(narrow(values), 0, values.size());
+        }
+
+        private static Object narrow(List<@Nullable Object> values) {
+            int[] numbers = new int[values.size()];
+            for (int i = 0; i < numbers.length; i++) {
+                if (!(values.get(i) instanceof Long number) || number.longValue() != number.intValue()) {
+                    return values.toArray();
+                }
+                numbers[i] = number.intValue();
+            }
+            return numbers;
         }
 
         @Override
         int ref() {
-            return json ? 2 : 8;
+            return 8;
         }
 
         @Override
-        long length() {
-            return values.size();
+        Run part(int begin, int count) {
+            return new Row(units, begin, count);
         }
 
         @Override
-        Content split(long at) {
-            Row right = new Row(new ArrayList<>(values.subList((int) at, values.size())), json);
-            values = new ArrayList<>(values.subList(0, (int) at));
-            return right;
+        Object array(int capacity) {
+            return units instanceof int[] ? new int[capacity] : new Object[capacity];
         }
 
         @Override
-        boolean merge(Content next) {
-            if (next instanceof Row more && more.json == json) {
-                if (!(values instanceof ArrayList)) {
-                    values = new ArrayList<>(values);
+        void widen() {
+            if (units instanceof int[]) {
+                @Nullable Object[] any = new Object[size];
+                for (int i = 0; i < size; i++) {
+                    any[i] = value(i);
                 }
-                values.addAll(more.values);
-                return true;
+                units = any;
+                from = 0;
             }
-            return false;
         }
 
         @Override
-        void write(StructWriter out, long from) {
-            out.length(values.size() - from);
-            for (Object value : values.subList((int) from, values.size())) {
-                if (json) {
-                    out.string(value == Undefined.VALUE ? "undefined" : Json.write(value));
-                } else {
-                    out.any(value);
-                }
+        void release(int begin, int count) {
+            if (units instanceof Object[] any) {
+                Arrays.fill(any, begin, begin + count, null);
             }
+        }
+
+        @Override
+        void write(StructWriter out, long first) {
+            out.length(size - first);
+            for (long i = first; i < size; i++) {
+                writeValue(out, value(i));
+            }
+        }
+
+        void writeValue(StructWriter out, @Nullable Object value) {
+            out.any(value);
         }
 
         @Override
         @Nullable
         Object value(long at) {
-            return values.get((int) at);
+            int index = from + (int) at;
+            return units instanceof int[] numbers ? (Object) (long) numbers[index] : ((Object[]) units)[index];
         }
 
         @Override
-        Content copy() {
-            return new Row(new ArrayList<>(values), json);
+        long weight() {
+            if (units instanceof int[]) {
+                // One other value beside them makes objects of all.
+                return size * Values.weight(0L);
+            }
+            long weight = 0;
+            for (int i = 0; i < size; i++) {
+                weight += Values.weight(value(i));
+            }
+            return weight;
+        }
+    }
+
+    /** The same as documents of old versions have it: each value as JSON. */
+    static final class JsonRow extends Row {
+        JsonRow(Object units, int from, int size) {
+            super(units, from, size);
+        }
+
+        @Override
+        int ref() {
+            return 2;
+        }
+
+        @Override
+        Run part(int begin, int count) {
+            return new JsonRow(units, begin, count);
+        }
+
+        @Override
+        void writeValue(StructWriter out, @Nullable Object value) {
+            out.string(value == Undefined.VALUE ? "undefined" : Json.write(value));
         }
     }
 
@@ -192,30 +258,58 @@ abstract sealed class Content {
         }
 
         @Override
+        long weight() {
+            return Values.weight(bytes);
+        }
+
+        @Override
         Content copy() {
             return new Binary(bytes);
         }
     }
 
-    /** Text. What is typed letter by letter is appended, which must not copy the whole each time. */
-    static final class Text extends Content {
+    /** Text: a byte a letter while all are of Latin-1. */
+    static final class Text extends Run {
         private static final char BROKEN = '\ufffd';
-        private static final String[] LETTERS = new String[128];
+        private static final int LATIN_MAX = 0xff;
+
+        /** Who types anywhere makes an item of each letter. */
+        private static final Text[] LETTERS = new Text[LATIN_MAX + 1];
 
         static {
             for (int i = 0; i < LETTERS.length; i++) {
-                LETTERS[i] = String.valueOf((char) i);
+                LETTERS[i] = new Text(new byte[] {(byte) i}, 0, 1);
             }
         }
 
-        private CharSequence chars;
-
-        Text(String text) {
-            chars = text.length() == 1 && text.charAt(0) < LETTERS.length ? LETTERS[text.charAt(0)] : text;
+        private Text(Object units, int from, int size) {
+            super(units, from, size);
         }
 
-        CharSequence chars() {
-            return chars;
+        static Text of(String text) {
+            if (text.length() == 1 && text.charAt(0) <= LATIN_MAX) {
+                return LETTERS[text.charAt(0)];
+            }
+            byte[] latin = text.getBytes(StandardCharsets.ISO_8859_1);
+            boolean narrow = new String(latin, StandardCharsets.ISO_8859_1).equals(text);
+            return new Text(narrow ? latin : text.toCharArray(), 0, text.length());
+        }
+
+        @Override
+        Content own() {
+            return size == 1 && units instanceof byte[] latin && LETTERS[latin[from] & LATIN_MAX] == this
+                    ? copy()
+                    : this;
+        }
+
+        String chars() {
+            return chars(0);
+        }
+
+        private String chars(int first) {
+            return units instanceof byte[] latin
+                    ? new String(latin, from + first, size - first, StandardCharsets.ISO_8859_1)
+                    : new String((char[]) units, from + first, size - first);
         }
 
         @Override
@@ -224,58 +318,50 @@ abstract sealed class Content {
         }
 
         @Override
-        long length() {
-            return chars.length();
+        Run part(int begin, int count) {
+            return new Text(units, begin, count);
         }
 
         @Override
-        Content split(long at) {
-            int cut = (int) at;
-            Text right = new Text(chars.subSequence(cut, chars.length()).toString());
-            chars = chars.subSequence(0, cut).toString();
-            return right;
+        Object array(int capacity) {
+            return units instanceof byte[] ? new byte[capacity] : new char[capacity];
+        }
+
+        @Override
+        void widen() {
+            if (units instanceof byte[]) {
+                units = chars().toCharArray();
+                from = 0;
+            }
         }
 
         /** Half a pair is no letter: where a text is cut for good, both halves are replaced, as all replicas do it. */
         void mend() {
-            int last = chars.length() - 1;
-            if (last >= 0 && Character.isLowSurrogate(chars.charAt(0))) {
-                chars = BROKEN + chars.subSequence(1, last + 1).toString();
-            }
-            if (last >= 0 && Character.isHighSurrogate(chars.charAt(last))) {
-                chars = chars.subSequence(0, last).toString() + BROKEN;
+            if (size > 0 && units instanceof char[] chars) {
+                if (Character.isLowSurrogate(chars[from])) {
+                    chars[from] = BROKEN;
+                }
+                if (Character.isHighSurrogate(chars[from + size - 1])) {
+                    chars[from + size - 1] = BROKEN;
+                }
             }
         }
 
         @Override
-        boolean merge(Content next) {
-            if (!(next instanceof Text more)) {
-                return false;
-            }
-            if (chars instanceof StringBuilder builder) {
-                builder.append(more.chars);
-            } else {
-                StringBuilder joined = new StringBuilder(chars.length() + more.chars.length() + 8);
-                joined.append(chars);
-                joined.append(more.chars);
-                chars = joined;
-            }
-            return true;
-        }
-
-        @Override
-        void write(StructWriter out, long from) {
-            out.string(from == 0 ? chars : chars.subSequence((int) from, chars.length()));
+        void write(StructWriter out, long first) {
+            out.string(chars((int) first));
         }
 
         @Override
         Object value(long at) {
-            return String.valueOf(chars.charAt((int) at));
+            int index = from + (int) at;
+            return String.valueOf(
+                    units instanceof byte[] latin ? (char) (latin[index] & LATIN_MAX) : ((char[]) units)[index]);
         }
 
         @Override
-        Content copy() {
-            return new Text(chars.toString());
+        long weight() {
+            return 2L * size;
         }
     }
 
@@ -301,6 +387,11 @@ abstract sealed class Content {
         @Nullable
         Object value(long at) {
             return value;
+        }
+
+        @Override
+        long weight() {
+            return Values.weight(value);
         }
 
         @Override
@@ -338,6 +429,11 @@ abstract sealed class Content {
         void write(StructWriter out, long from) {
             out.key(key);
             out.json(value);
+        }
+
+        @Override
+        long weight() {
+            return Values.weight(key) + Values.weight(value);
         }
 
         @Override
@@ -385,6 +481,11 @@ abstract sealed class Content {
         }
 
         @Override
+        long weight() {
+            return type.weight();
+        }
+
+        @Override
         Content copy() {
             return new Nested(type.blank());
         }
@@ -422,6 +523,11 @@ abstract sealed class Content {
         @Override
         Object value(long at) {
             return document;
+        }
+
+        @Override
+        long weight() {
+            return Values.weight(document.guid()) + Values.weight(document.options());
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.starling.document;
 
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.document.wire.StructReader;
 import dev.starling.document.wire.StructWriter;
 import java.util.ArrayDeque;
@@ -36,7 +37,7 @@ public final class Document {
         /**
          * Something has changed.
          *
-         * @param update in format 1
+         * @param update in the format that was asked for
          * @param origin what was given with the edit or the update that caused it
          */
         void updated(byte[] update, @Nullable Object origin);
@@ -45,17 +46,25 @@ public final class Document {
     /** What is told of documents within this one. */
     public record SubDocuments(Set<SubDocument> added, Set<SubDocument> removed) {}
 
-    private final Store store = new Store();
+    private final Store store;
     private final Map<String, Node> roots = new LinkedHashMap<>();
     private final boolean collecting;
     private final Replica own;
     private final Pending pending = new Pending();
     private final List<UpdateListener> listeners = new ArrayList<>();
+    private final List<UpdateListener> listeners2 = new ArrayList<>();
     private final List<Consumer<? super SubDocuments>> subDocumentListeners = new ArrayList<>();
     private final List<Consumer<? super Transaction>> endings = new ArrayList<>();
-    private final Deque<Transaction> finished = new ArrayDeque<>();
+    private final Deque<Transaction> finished = new ArrayDeque<>(1);
+    /** Over, but what they have deleted and cut stays as it is while observers have to hear of later ones. */
+    private final List<Transaction> uncleaned = new ArrayList<>();
+
+    private long transactions;
+    private long dropped;
     private @Nullable Transaction current;
     private boolean cleaning;
+    /** Whether one of its types has ever had an observer. */
+    private boolean observed;
 
     /**
      * An empty document.
@@ -71,6 +80,7 @@ public final class Document {
         if (client < 0 || client > CLIENT_MAX) {
             throw new IllegalArgumentException("a client is a number from 0 to 2^53 - 1, not " + client);
         }
+        store = new Store(client);
         own = store.of(client);
         this.collecting = collecting;
     }
@@ -80,12 +90,35 @@ public final class Document {
         return own.id;
     }
 
+    /** Bytes of memory that it takes, about, with what waits. */
+    public long weight() {
+        return store.weight() + pending.weight();
+    }
+
+    /** How far updates may raise its {@link #weight}; 256 MiB unless it is set. One's own edits are never refused. */
+    public long weightMax() {
+        return store.weightMax;
+    }
+
+    public void weightMax(long bytes) {
+        store.weightMax = bytes;
+    }
+
+    /** How often what waited was given up for want of memory. Others send it again when they get the state vector. */
+    public long dropped() {
+        return dropped;
+    }
+
     Replica own() {
         return own;
     }
 
     Store store() {
         return store;
+    }
+
+    void observed() {
+        observed = true;
     }
 
     boolean isCollecting() {
@@ -131,13 +164,19 @@ public final class Document {
             present = new Node(Node.Kind.UNKNOWN, name);
             present.rootOf(this);
             roots.put(name, present);
+            store.weigh(present.weight());
         }
         return present;
     }
 
-    /** Tells of every change, also of those that come from others. */
+    /** Tells of every change in format 1, also of those that come from others. */
     public void onUpdate(UpdateListener listener) {
         listeners.add(listener);
+    }
+
+    /** The same in format 2. */
+    public void onUpdate2(UpdateListener listener) {
+        listeners2.add(listener);
     }
 
     public void onSubDocuments(Consumer<? super SubDocuments> listener) {
@@ -169,15 +208,15 @@ public final class Document {
     }
 
     <T> T edit(@Nullable Object origin, Edit<T> edit) {
-        return run(() -> new Transaction(this, origin, true), edit);
+        return run(origin, true, edit);
     }
 
-    private <T> T run(Supplier<Transaction> begin, Edit<T> edit) {
+    private <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
         Transaction joined = current;
         if (joined != null) {
             return edit.in(joined);
         }
-        Transaction transaction = begin.get();
+        Transaction transaction = new Transaction(this, transactions++, origin, local);
         current = transaction;
         try {
             return edit.in(transaction);
@@ -210,23 +249,54 @@ public final class Document {
     /** Everybody is told, also where one throws; the first of what was thrown goes on at the end. */
     private @Nullable RuntimeException end(Transaction over, @Nullable RuntimeException before) {
         Told told = new Told(before);
-        over.split().forEach(Item::mendCut);
-        Change.tell(over, told::tell);
-        List.copyOf(endings).forEach(listener -> told.tell(() -> listener.accept(over)));
-        Cleaning.after(over, collecting);
-        if (over.hasContent() && !listeners.isEmpty()) {
-            StructWriter out = StructWriter.format1();
-            Structs.write(out, store, client -> client.before(over));
-            over.deleted().write(out);
-            byte[] update = out.toBytes();
-            List.copyOf(listeners).forEach(listener -> told.tell(() -> listener.updated(update, over.origin())));
+        for (Item rest : over.split()) {
+            rest.mendCut();
+        }
+        if (observed) {
+            Change.tell(over, told::tell);
+        }
+        for (Consumer<? super Transaction> listener : List.copyOf(endings)) {
+            told.tell(() -> listener.accept(over));
+        }
+        uncleaned.add(over);
+        if (finished.isEmpty()) {
+            for (Transaction each : uncleaned) {
+                Cleaning.after(each, collecting);
+            }
+            uncleaned.clear();
+        }
+        if (over.hasContent()) {
+            // Both before anybody hears of it, who may edit.
+            byte[] update = listeners.isEmpty() ? null : update(over, StructWriter.format1());
+            byte[] update2 = listeners2.isEmpty() ? null : update(over, StructWriter.format2());
+            tell(listeners, update, over, told);
+            tell(listeners2, update2, over, told);
         }
         if (!over.added().isEmpty() || !over.removed().isEmpty()) {
             SubDocuments news = new SubDocuments(Set.copyOf(over.added()), Set.copyOf(over.removed()));
             List.copyOf(subDocumentListeners).forEach(listener -> told.tell(() -> listener.accept(news)));
         }
-        over.grown().forEach(Replica::settle);
+        for (Transaction.Growth growth : over.grown()) {
+            growth.client.settle();
+        }
         return told.first;
+    }
+
+    private static byte[] update(Transaction over, StructWriter out) {
+        Structs.write(out, over);
+        over.deleted().write(out);
+        return out.toBytes();
+    }
+
+    private static void tell(List<UpdateListener> all, byte @Nullable [] update, Transaction over, Told told) {
+        if (update != null) {
+            List.copyOf(all).forEach(listener -> told.tell(() -> listener.updated(update, over.origin())));
+        }
+    }
+
+    /** Whether it was deleted by an observer of the transaction that is being told of. */
+    boolean deletesLater(Item item) {
+        return !finished.isEmpty() && finished.stream().anyMatch(later -> later.deletes(item));
     }
 
     private static final class Told {
@@ -253,6 +323,7 @@ public final class Document {
      * Takes in an update of another copy, in format 1. What needs something that has not come yet waits for it.
      *
      * @throws dev.starling.document.wire.MalformedUpdate when it is none; what came before the mistake may have been taken in
+     * @throws DocumentFull when it would take more than {@link #weightMax}
      */
     public void apply(byte[] update) {
         apply(update, null);
@@ -268,21 +339,51 @@ public final class Document {
     }
 
     private void apply(Supplier<StructReader> opening, @Nullable Object origin) {
-        run(() -> new Transaction(this, origin, false), transaction -> {
-            StructReader in = opening.get();
-            pending.add(Arrivals.integrate(transaction, Structs.read(in, store)));
-            Ranges waiting = pending.takeDeletions();
+        run(origin, false, transaction -> {
+            boolean local = transaction.isLocal();
+            // Also within a transaction of ours: nobody knows at which indices others have written.
+            transaction.local(false);
             try {
-                Ranges.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
+                takeIn(opening.get(), transaction);
             } finally {
-                delete(transaction, waiting);
+                transaction.local(local);
             }
+            return true;
+        });
+    }
+
+    private void takeIn(StructReader in, Transaction transaction) {
+        in.in().allow(store.weightMax);
+        Map<Replica, List<Struct>> structs = Structs.read(in, store);
+        makeRoom(Structs.weightOfNews(structs));
+        pending.add(Arrivals.integrate(transaction, structs));
+        Ranges waiting = pending.takeDeletions();
+        try {
+            Ranges.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
+        } finally {
+            delete(transaction, waiting);
             while (pending.isReady()) {
                 pending.add(Arrivals.integrate(transaction, pending.take()));
                 delete(transaction, pending.takeDeletions());
             }
-            return true;
-        });
+            dropIfBeyond(store.weightMax);
+        }
+    }
+
+    /** What waits may wait for ever, and makes way. */
+    private void makeRoom(long more) {
+        if (more > 0 && store.weight() + more > store.weightMax) {
+            throw new DocumentFull(store.weightMax);
+        }
+        dropIfBeyond(store.weightMax - more);
+    }
+
+    private void dropIfBeyond(long most) {
+        if (!pending.isEmpty() && weight() > most) {
+            pending.take();
+            pending.takeDeletions();
+            dropped++;
+        }
     }
 
     private void delete(Transaction transaction, Ranges ranges) {
@@ -304,6 +405,10 @@ public final class Document {
         if (from >= end) {
             return;
         }
+        // Cuts take memory, too; a full document has room for some, since deleting is what makes it smaller.
+        if (store.weight() - store.weightMax > store.weightMax / 8 && cuts(client, from, end)) {
+            throw new DocumentFull(store.weightMax);
+        }
         int at = client.find(from);
         if (client.at(at) instanceof Item item && !item.isDeleted() && item.clock < from) {
             client.insert(++at, item.split(transaction, from - item.clock));
@@ -316,6 +421,12 @@ public final class Document {
                 item.delete(transaction);
             }
         }
+    }
+
+    private static boolean cuts(Replica client, long from, long until) {
+        Struct first = client.at(client.find(from));
+        Struct last = client.at(client.find(until - 1));
+        return (!first.isDeleted() && first.clock < from) || (!last.isDeleted() && last.end() > until);
     }
 
     /** The whole document as an update in format 1, with what waits. */
@@ -331,6 +442,11 @@ public final class Document {
     /** What somebody lacks whose {@link #stateVector} this is. All deletions are in it, since the vector does not tell of them. */
     public byte[] difference(byte[] stateVector) {
         return difference(StructWriter.format1(), readVector(new ByteReader(stateVector)));
+    }
+
+    /** The same in format 2. */
+    public byte[] difference2(byte[] stateVector) {
+        return difference(StructWriter.format2(), readVector(new ByteReader(stateVector)));
     }
 
     private byte[] difference(StructWriter out, Map<Long, Long> known) {
@@ -360,6 +476,7 @@ public final class Document {
     static Map<Long, Long> readVector(ByteReader in) {
         Map<Long, Long> known = new HashMap<>();
         for (int left = in.count(); left > 0; left--) {
+            in.weigh(Struct.WEIGHT);
             known.put(in.varUint(), in.varUint());
         }
         return known;

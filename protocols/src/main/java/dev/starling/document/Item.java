@@ -1,8 +1,8 @@
 package dev.starling.document;
 
 import dev.starling.document.wire.StructWriter;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.IdentityHashMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Item extends Struct {
     private static final int REFS = 0x1f;
+    private static final int ENTRY_WEIGHT = 80;
     static final int HAS_ORIGIN = 0x80;
     static final int HAS_RIGHT_ORIGIN = 0x40;
     static final int HAS_KEY = 0x20;
@@ -41,9 +42,8 @@ final class Item extends Struct {
     boolean keep;
     /** Whether a remembered place of its type is here. */
     boolean marked;
-    /** What brought it back after it was deleted. */
-    @Nullable
-    Id redone;
+    /** Whether it was brought back after it was deleted; by what the store knows, since few are. */
+    private boolean redone;
 
     /** As an update has it. */
     Item(
@@ -108,6 +108,33 @@ final class Item extends Struct {
         throw new IllegalStateException("not in a document");
     }
 
+    private Store store() {
+        return Objects.requireNonNull(home().document()).store();
+    }
+
+    boolean isRedone() {
+        return redone;
+    }
+
+    Id redone() {
+        return Objects.requireNonNull(store().redone().get(this));
+    }
+
+    void redoneBy(Id again) {
+        redone = true;
+        store().redone().put(this, again);
+    }
+
+    @Override
+    long ownWeight() {
+        return key == null ? WEIGHT : WEIGHT + ENTRY_WEIGHT + 2L * key.length();
+    }
+
+    @Override
+    long weight() {
+        return ownWeight() + content.weight() + (parent instanceof Parent.Root(String name) ? 2L * name.length() : 0);
+    }
+
     @Override
     boolean isDeleted() {
         return deleted;
@@ -148,14 +175,22 @@ final class Item extends Struct {
             mend();
             originClient = client;
             originClock = clock - 1;
+            // It goes on where its known part is, whatever it says itself.
+            parent = null;
         }
         Struct leftStruct = originClient == null ? null : store.endingAt(originClient, originClock, transaction);
         Struct rightStruct = rightClient == null ? null : store.beginningAt(rightClient, rightClock, transaction);
         Node type = leftStruct instanceof Collected || rightStruct instanceof Collected
                 ? null
                 : parent(store, leftStruct, rightStruct, transaction);
+        if (type != null && content instanceof Content.Nested && !type.hasRoomForTypes()) {
+            if (transaction.isLocal()) {
+                throw new IllegalArgumentException("types lie " + Node.DEPTH_MAX + " deep at most");
+            }
+            type = null;
+        }
         if (type == null) {
-            // It was inserted into something of which nothing is left.
+            // It was inserted into something of which nothing is left, or too deep.
             new Collected(client, clock, length).integrate(transaction, 0);
             return;
         }
@@ -167,22 +202,24 @@ final class Item extends Struct {
 
     private @Nullable Node parent(
             Store store, @Nullable Struct leftStruct, @Nullable Struct rightStruct, Transaction transaction) {
-        return switch (parent) {
-            case null -> {
-                Struct neighbour = leftStruct == null ? rightStruct : leftStruct;
-                if (neighbour instanceof Item item) {
-                    key = item.key;
-                    yield item.home();
-                }
-                yield null;
-            }
-            case Node type -> type;
-            case Parent.Root(String name) -> transaction.document().root(name);
-            case Id(Replica holder, long at) ->
-                store.at(holder, at) instanceof Item item && item.content instanceof Content.Nested nested
-                        ? nested.type
-                        : null;
-        };
+        // No switch over patterns on the way of loading: a new process would spend longer on making its code.
+        if (parent instanceof Node type) {
+            return type;
+        }
+        if (parent instanceof Parent.Root root) {
+            return transaction.document().root(root.name());
+        }
+        if (parent instanceof Id holder) {
+            return store.at(holder.client(), holder.clock()) instanceof Item item
+                            && item.content instanceof Content.Nested nested
+                    ? nested.type
+                    : null;
+        }
+        if ((leftStruct == null ? rightStruct : leftStruct) instanceof Item neighbour) {
+            key = neighbour.key;
+            return neighbour.home();
+        }
+        return null;
     }
 
     /** Links it in between its neighbours, or, where others were inserted there at the same time, among them. */
@@ -199,6 +236,10 @@ final class Item extends Struct {
             type.first = this;
         } else {
             right = first(type);
+        }
+        if (key != null && (left != null || right != null)) {
+            // One text for all that a key has had.
+            key = Objects.requireNonNull(left == null ? right : left).key;
         }
         if (right != null) {
             right.left = this;
@@ -240,30 +281,37 @@ final class Item extends Struct {
      */
     private @Nullable Item among(Item first) {
         Item place = left;
-        // Items, by their first units; the sets of the algorithm: all that were passed, and those that may still stand
-        // behind this one.
-        Set<Item> seen = new HashSet<>();
-        Set<Item> rivals = new HashSet<>();
-        for (Item other = first; other != null && other != right; other = other.right) {
-            seen.add(other);
-            rivals.add(other);
+        // The sets of the algorithm by numbers: all that were passed have one, and those after the place may still
+        // stand behind this one. They are looked up only where origins differ.
+        IdentityHashMap<Struct, Integer> passed = null;
+        Item unnumbered = first;
+        int placeNumber = -1;
+        int number = 0;
+        for (Item other = first; other != null && other != right; other = other.right, number++) {
+            boolean before;
             if (other.originClient == originClient && (originClient == null || other.originClock == originClock)) {
-                if (other.client.id < client.id) {
-                    place = other;
-                    rivals.clear();
-                } else if (other.rightClient == rightClient
+                before = other.client.id < client.id;
+                if (!before
+                        && other.rightClient == rightClient
                         && (rightClient == null || other.rightClock == rightClock)) {
                     break;
                 }
-            } else if (other.originClient != null
-                    && other.originClient.at(other.originClient.find(other.originClock)) instanceof Item origin
-                    && seen.contains(origin)) {
-                if (!rivals.contains(origin)) {
-                    place = other;
-                    rivals.clear();
-                }
-            } else {
+            } else if (other.originClient == null) {
                 break;
+            } else {
+                passed = passed == null ? new IdentityHashMap<>() : passed;
+                for (; unnumbered != other; unnumbered = Objects.requireNonNull(unnumbered.right)) {
+                    passed.put(unnumbered, passed.size());
+                }
+                Integer origin = passed.get(other.originClient.at(other.originClient.find(other.originClock)));
+                if (origin == null) {
+                    break;
+                }
+                before = origin <= placeNumber;
+            }
+            if (before) {
+                place = other;
+                placeNumber = number;
             }
         }
         return place;
@@ -295,9 +343,10 @@ final class Item extends Struct {
         rest.right = right;
         rest.deleted = deleted;
         rest.keep = keep;
-        if (redone != null) {
-            rest.redone = new Id(redone.client(), redone.clock() + at);
+        if (redone) {
+            rest.redoneBy(new Id(redone().client(), redone().clock() + at));
         }
+        transaction.document().store().weigh(rest.ownWeight());
         right = rest;
         if (rest.right != null) {
             rest.right.left = rest;
@@ -317,8 +366,8 @@ final class Item extends Struct {
                 && next.clock == end()
                 && next.rightClient == rightClient
                 && (rightClient == null || next.rightClock == rightClock)
-                && redone == null
-                && next.redone == null;
+                && !redone
+                && !next.redone;
     }
 
     private void mend() {
@@ -340,10 +389,19 @@ final class Item extends Struct {
     }
 
     @Override
-    boolean merge(Struct next) {
-        if (!(next instanceof Item item) || !continues(item) || !content.merge(item.content)) {
-            return false;
-        }
+    boolean isContinuedBy(Struct next) {
+        return next instanceof Item item
+                && continues(item)
+                && deleted == item.deleted
+                && content.grows()
+                && content.ref() == item.content.ref();
+    }
+
+    @Override
+    void merge(Struct next) {
+        Item item = (Item) next;
+        content = content.own();
+        content.merge(item.content);
         if (item.marked) {
             home().merged(this, item);
         }
@@ -357,12 +415,12 @@ final class Item extends Struct {
             home().entries().put(key, this);
         }
         length += item.length;
-        return true;
     }
 
     /** Forgets what it held. */
     void collect(boolean withItsType) {
         content.collect();
+        store().weigh(withItsType ? WEIGHT - weight() : -content.weight());
         if (withItsType) {
             client.replace(client.find(clock), new Collected(client, clock, length));
         } else {

@@ -48,7 +48,7 @@ final class ListEdit {
     private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> values) {
         Item left = behind;
         Item right = behind == null ? list.first : behind.right;
-        List<@Nullable Object> plain = new ArrayList<>();
+        List<@Nullable Object> plain = new ArrayList<>(values.size());
         for (Object given : values) {
             Content alone = alone(given);
             if (alone == null) {
@@ -68,7 +68,7 @@ final class ListEdit {
             @Nullable Item left,
             @Nullable Item right,
             List<@Nullable Object> plain) {
-        return plain.isEmpty() ? left : put(transaction, list, left, right, new Content.Row(plain, false));
+        return plain.isEmpty() ? left : put(transaction, list, left, right, Content.Row.of(plain));
     }
 
     private static Item put(
@@ -87,6 +87,9 @@ final class ListEdit {
 
     /** The content of what cannot share an item with others; null for plain values. */
     private static @Nullable Content alone(@Nullable Object given) {
+        if (given instanceof Number || given instanceof String) {
+            return null;
+        }
         return switch (given) {
             case SharedType type -> new Content.Nested(type.free());
             case SubDocument document -> new Content.Sub(document);
@@ -115,7 +118,7 @@ final class ListEdit {
         }
         long rest = count;
         for (; rest > 0 && item != null; item = item.right) {
-            if (!item.isDeleted()) {
+            if (item.isThere()) {
                 if (rest < item.length) {
                     Store.cut(item, rest, transaction);
                 }
@@ -135,7 +138,7 @@ final class ListEdit {
         if (alone == null) {
             value.add(Values.of(given));
         }
-        Content content = alone == null ? new Content.Row(value, false) : alone;
+        Content content = alone == null ? Content.Row.of(value) : alone;
         new Item(transaction, map.entry(key), null, map, key, content).integrate(transaction, 0);
     }
 
@@ -148,7 +151,7 @@ final class ListEdit {
 
     /** What is there, in its order. */
     static List<@Nullable Object> values(Node list) {
-        List<@Nullable Object> all = new ArrayList<>();
+        List<@Nullable Object> all = new ArrayList<>((int) list.length);
         for (Item item = list.first; item != null; item = item.right) {
             for (long i = 0; item.isThere() && i < item.length; i++) {
                 all.add(item.content.value(i));

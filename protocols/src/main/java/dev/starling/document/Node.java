@@ -40,7 +40,15 @@ final class Node implements Parent {
         }
     }
 
+    /** Types within types are deleted and read by recursion. */
+    static final int DEPTH_MAX = 200;
+
+    private static final int WEIGHT = 250;
+
     private Kind kind;
+    /** How many types are around it. */
+    private int depth;
+
     /** Of an element; of a root the name by which it is opened. */
     final String name;
 
@@ -69,6 +77,15 @@ final class Node implements Parent {
 
     Kind kind() {
         return kind;
+    }
+
+    boolean hasRoomForTypes() {
+        return depth < DEPTH_MAX;
+    }
+
+    /** Bytes of memory that it takes without its items, about. */
+    long weight() {
+        return WEIGHT + 2L * name.length();
     }
 
     /** A root takes the kind with which it is first opened. */
@@ -107,6 +124,10 @@ final class Node implements Parent {
     void placed(Document owner, Item item) {
         document = owner;
         holder = item;
+        if (observers != null || deepObservers != null) {
+            owner.observed();
+        }
+        depth = item.home().depth + 1;
         Runnable waiting = early;
         early = null;
         if (waiting != null) {
@@ -209,6 +230,9 @@ final class Node implements Parent {
     void observe(Consumer<? super Change> observer, boolean deep) {
         List<Consumer<? super Change>> all = new ArrayList<>(observers(deep));
         all.add(observer);
+        if (document != null) {
+            document.observed();
+        }
         if (deep) {
             deepObservers = all;
         } else {

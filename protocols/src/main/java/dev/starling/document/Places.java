@@ -5,19 +5,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some units of a list are, so that an edit begins near its index and not at the front: people write at one place for a while, and
- * several at several places. Each place is an item and the number of units before it.
+ * Where some units of a list are, so that an edit begins near its index and not at the front. Each place is an item and the number of
+ * units before it; they are sorted by that, and made wherever a search has had a long way.
  */
 final class Places {
-    private static final int MAX = 80;
+    /** Each edit adds to the numbers of those behind it. */
+    private static final int MAX = 2048;
+
     private static final int FIRST = 4;
     private static final int STEPS_MAX = 1000;
+    /** So many changes by others are followed; for more it is cheaper to go through the list once. */
+    private static final int FOLLOWED_MAX = 64;
 
     private @Nullable Item[] items = new Item[FIRST];
-    private long[] before = new long[FIRST];
-    private long[] used = new long[FIRST];
+    private int[] before = new int[FIRST];
     private int size;
-    private long uses;
+    /** Items from one place to the next. */
+    private int spacing = 12;
+
+    private int followed;
 
     Places() {}
 
@@ -26,32 +32,45 @@ final class Places {
 
     /** The item that has a unit. */
     Place find(Node type, long index) {
-        int best = -1;
-        long distance = index;
-        for (int i = 0; i < size; i++) {
-            long away = Math.abs(index - before[i]);
-            if (away < distance) {
-                distance = away;
-                best = i;
+        followed = 0;
+        if (size == MAX) {
+            thin();
+        }
+        int slot = behind(index);
+        Item item = Objects.requireNonNull(slot == 0 ? type.first : items[slot - 1]);
+        long units = slot == 0 ? 0 : before[slot - 1];
+        for (int steps = 0; ; steps++) {
+            long here = there(item);
+            if (steps >= spacing && here > 0 && size < MAX) {
+                remember(slot++, item, units);
+                steps = 0;
             }
-        }
-        Item item = Objects.requireNonNull(best < 0 ? type.first : items[best]);
-        long units = best < 0 ? 0 : before[best];
-        while (units > index) {
-            item = Objects.requireNonNull(item.left);
-            units -= item.isThere() ? item.length : 0;
-        }
-        for (long here = there(item); index >= units + here; here = there(item)) {
+            if (index < units + here) {
+                return new Place(item, units);
+            }
             units += here;
             item = Objects.requireNonNull(item.right);
         }
-        remember(item, units, best, type.length);
-        return new Place(item, units);
     }
 
-    /** How many units are before an item, by the next known place to its left; −1 where that is far away. */
+    /** The first place that has more units before it. */
+    private int behind(long index) {
+        int low = 0;
+        int high = size;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (before[middle] <= index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** How many units are before an item, by the next known place to its left; −1 where that is not worth finding out. */
     long index(Item item) {
-        if (size == 0) {
+        if (size == 0 || ++followed > FOLLOWED_MAX) {
             return -1;
         }
         long units = 0;
@@ -62,105 +81,91 @@ final class Places {
             }
             units += there(at);
             if (at.marked) {
-                for (int i = 0; i < size; i++) {
-                    if (items[i] == at) {
-                        return before[i] + units;
-                    }
-                }
+                return before[slot(at)] + units;
             }
             at = at.left;
         }
         return -1;
     }
 
+    private int slot(Item marked) {
+        int slot = 0;
+        while (items[slot] != marked) {
+            slot++;
+        }
+        return slot;
+    }
+
     private static long there(Item item) {
         return item.isThere() ? item.length : 0;
     }
 
-    private void remember(Item item, long units, int near, long all) {
-        if (item.marked) {
-            for (int i = 0; i < size; i++) {
-                if (items[i] == item) {
-                    before[i] = units;
-                    used[i] = ++uses;
-                    return;
-                }
-            }
-        }
-        int slot = near >= 0 && Math.abs(before[near] - units) < all / MAX ? near : size < MAX ? next() : oldest();
-        Item gone = items[slot];
-        if (gone != null) {
-            gone.marked = false;
-        }
-        items[slot] = item;
-        item.marked = true;
-        before[slot] = units;
-        used[slot] = ++uses;
-    }
-
-    private int next() {
+    private void remember(int slot, Item item, long units) {
         if (size == items.length) {
-            int capacity = Math.min(MAX, size * 2);
-            items = Arrays.copyOf(items, capacity);
-            before = Arrays.copyOf(before, capacity);
-            used = Arrays.copyOf(used, capacity);
+            items = Arrays.copyOf(items, 2 * size);
+            before = Arrays.copyOf(before, 2 * size);
         }
-        return size++;
+        System.arraycopy(items, slot, items, slot + 1, size - slot);
+        System.arraycopy(before, slot, before, slot + 1, size - slot);
+        size++;
+        items[slot] = item;
+        before[slot] = (int) units;
+        item.marked = true;
     }
 
-    private int oldest() {
-        int oldest = 0;
-        for (int i = 1; i < size; i++) {
-            if (used[i] < used[oldest]) {
-                oldest = i;
-            }
+    /** Forgets every other one. */
+    private void thin() {
+        for (int i = 0; i < size / 2; i++) {
+            Objects.requireNonNull(items[2 * i]).marked = false;
+            items[i] = items[2 * i + 1];
+            before[i] = before[2 * i + 1];
         }
-        return oldest;
+        Arrays.fill(items, size / 2, size, null);
+        size /= 2;
+        spacing = Math.min(STEPS_MAX, spacing + spacing / 2);
     }
 
     /** Units were inserted at an index. Whether something deleted there is before or behind them is not known: such places are forgotten. */
     void inserted(long index, long count) {
-        for (int i = size - 1; i >= 0; i--) {
-            if (before[i] > index
-                    || (before[i] == index && Objects.requireNonNull(items[i]).isThere())) {
-                before[i] += count;
-            } else if (before[i] == index) {
+        int first = behind(index - 1);
+        for (int i = behind(index) - 1; i >= first; i--) {
+            if (!Objects.requireNonNull(items[i]).isThere()) {
                 drop(i);
             }
         }
+        add(first, (int) count);
     }
 
     /** Units were deleted from an index on. */
     void deleted(long index, long count) {
-        for (int i = 0; i < size; i++) {
-            if (before[i] > index) {
-                before[i] = Math.max(index, before[i] - count);
-            }
+        int beyond = behind(index + count);
+        Arrays.fill(before, behind(index), beyond, (int) index);
+        add(beyond, (int) -count);
+    }
+
+    private void add(int from, int units) {
+        for (int i = from; i < size; i++) {
+            before[i] += units;
         }
     }
 
     private void drop(int slot) {
         Objects.requireNonNull(items[slot]).marked = false;
         size--;
-        items[slot] = items[size];
-        before[slot] = before[size];
-        used[slot] = used[size];
+        System.arraycopy(items, slot + 1, items, slot, size - slot);
+        System.arraycopy(before, slot + 1, before, slot, size - slot);
         items[size] = null;
     }
 
     void merged(Item into, Item gone) {
-        for (int i = 0; i < size; i++) {
-            if (items[i] == gone) {
-                gone.marked = false;
-                if (into.marked) {
-                    drop(i);
-                } else {
-                    items[i] = into;
-                    into.marked = true;
-                    before[i] -= there(into);
-                }
-                return;
-            }
+        int slot = slot(gone);
+        if (into.marked) {
+            drop(slot);
+        } else {
+            gone.marked = false;
+            items[slot] = into;
+            into.marked = true;
+            before[slot] -= (int) there(into);
         }
     }
 

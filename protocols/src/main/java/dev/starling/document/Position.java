@@ -87,8 +87,8 @@ public final class Position {
         if (root != null) {
             return Optional.of(end(document.root(root)));
         }
-        Replica of = document.store().of(client);
-        if (of.next() <= clock) {
+        Replica of = document.store().known(client);
+        if (of == null || of.next() <= clock) {
             return Optional.empty();
         }
         Store.Found found = document.store().followed(of, clock);

@@ -2,6 +2,7 @@ package dev.starling.document;
 
 import dev.starling.document.wire.StructReader;
 import dev.starling.document.wire.StructWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +64,8 @@ final class Ranges {
             }
         }
 
-        boolean contains(long clock) {
+        /** Whether it has all clocks from one until before another. */
+        boolean contains(long clock, long end) {
             settle();
             int low = 0;
             int high = size() - 1;
@@ -74,12 +76,15 @@ final class Ranges {
                 } else if (from(middle) > clock) {
                     high = middle - 1;
                 } else {
-                    return true;
+                    return end <= until(middle);
                 }
             }
             return false;
         }
     }
+
+    /** Bytes of memory that a range takes at most. */
+    private static final int WEIGHT = 32;
 
     private final Map<Replica, Spans> byClient = new LinkedHashMap<>();
 
@@ -87,6 +92,14 @@ final class Ranges {
 
     boolean isEmpty() {
         return byClient.isEmpty();
+    }
+
+    long weight() {
+        long weight = 0;
+        for (Spans spans : byClient.values()) {
+            weight += Struct.WEIGHT + (long) WEIGHT * spans.size();
+        }
+        return weight;
     }
 
     void add(Replica client, long from, long length) {
@@ -103,16 +116,37 @@ final class Ranges {
 
     boolean contains(Replica client, long clock) {
         Spans spans = byClient.get(client);
-        return spans != null && spans.contains(clock);
+        return spans != null && spans.contains(clock, clock + 1);
+    }
+
+    boolean containsAll(Ranges others) {
+        for (Replica client : others.clients()) {
+            Spans own = of(client);
+            Spans spans = others.of(client);
+            for (int i = 0; i < spans.size(); i++) {
+                if (!own.contains(spans.from(i), spans.until(i))) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Whose clocks these are, the highest id first. */
     List<Replica> clients() {
-        return byClient.keySet().stream().sorted(Store.HIGHEST_FIRST).toList();
+        if (byClient.isEmpty()) {
+            return List.of();
+        }
+        List<Replica> clients = new ArrayList<>(byClient.keySet());
+        clients.sort(Store.HIGHEST_FIRST);
+        return clients;
     }
 
     Spans of(Replica client) {
-        Spans spans = byClient.getOrDefault(client, new Spans());
+        Spans spans = byClient.get(client);
+        if (spans == null) {
+            return new Spans();
+        }
         spans.settle();
         return spans;
     }
@@ -158,10 +192,16 @@ final class Ranges {
     static void read(StructReader in, Store store, Sink sink) {
         long clients = in.number();
         for (long i = 0; i < clients; i++) {
-            Replica client = store.of(in.deletionsOf());
+            Replica client = store.named(in.deletionsOf());
             long ranges = in.number();
             for (long j = 0; j < ranges; j++) {
-                sink.range(client, in.deletionClock(), in.deletionLength());
+                long from = in.deletionClock();
+                long length = in.deletionLength();
+                in.in().weigh(WEIGHT);
+                // No client has more; without an end, format 2 adds up to any number.
+                if (from >= 0 && from < Struct.CLOCK_MAX) {
+                    sink.range(client, from, Math.min(length, Struct.CLOCK_MAX - from));
+                }
             }
         }
     }

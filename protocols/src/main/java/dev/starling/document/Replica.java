@@ -1,6 +1,7 @@
 package dev.starling.document;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** All that one client has written, without gaps, in the order of its clocks. */
@@ -13,11 +14,10 @@ final class Replica {
     private Struct[] structs = NONE;
     private int size;
 
-    /** The transaction in which it last grew, and its state before that. */
-    @Nullable
-    private Transaction grownIn;
+    /** How it has grown in the transactions that are not over. */
+    private Transaction.@Nullable Growth oldest;
 
-    private long before;
+    private Transaction.@Nullable Growth newest;
 
     Replica(long id) {
         this.id = id;
@@ -36,22 +36,41 @@ final class Replica {
         return size == 0 ? 0 : structs[size - 1].end();
     }
 
-    /** The state before a transaction. */
+    /** The state before a transaction that is not over. */
     long before(Transaction transaction) {
-        return grownIn == transaction ? before : next();
+        return from(transaction.number);
     }
 
-    /** Appends; true when it is the first time in this transaction. */
-    boolean append(Struct struct, Transaction transaction) {
-        boolean first = grownIn != transaction;
-        if (first) {
-            grownIn = transaction;
-            before = next();
+    /** The state at its end. */
+    long after(Transaction transaction) {
+        return from(transaction.number + 1);
+    }
+
+    private long from(long number) {
+        Transaction.Growth last = newest;
+        if (last == null || last.by.number < number) {
+            return next();
         }
-        if (size == structs.length) {
-            structs = Arrays.copyOf(structs, Math.max(4, size + (size >> 1)));
+        Transaction.Growth growth = last.by.number == number ? last : Objects.requireNonNull(oldest);
+        while (growth.by.number < number) {
+            growth = Objects.requireNonNull(growth.next);
         }
-        structs[size++] = struct;
+        return growth.before;
+    }
+
+    /** Appends; returns something when it is the first time in this transaction. */
+    Transaction.@Nullable Growth append(Struct struct, Transaction transaction) {
+        Transaction.Growth first = null;
+        if (newest == null || newest.by != transaction) {
+            first = new Transaction.Growth(transaction, this, struct.clock);
+            if (newest == null) {
+                oldest = first;
+            } else {
+                newest.next = first;
+            }
+            newest = first;
+        }
+        insert(size, struct);
         return first;
     }
 
@@ -79,14 +98,17 @@ final class Replica {
         throw new IllegalStateException("clock " + clock + " of client " + id + " is missing");
     }
 
-    /** The transaction is over. */
+    /** The oldest transaction in which it has grown is over. */
     void settle() {
-        grownIn = null;
+        oldest = Objects.requireNonNull(oldest).next;
+        if (oldest == null) {
+            newest = null;
+        }
     }
 
     void insert(int index, Struct struct) {
         if (size == structs.length) {
-            structs = Arrays.copyOf(structs, Math.max(4, size + (size >> 1)));
+            structs = Arrays.copyOf(structs, size + (size >> 1) + 2);
         }
         System.arraycopy(structs, index, structs, index + 1, size - index);
         structs[index] = struct;
@@ -102,15 +124,15 @@ final class Replica {
      *
      * @return how many there are fewer
      */
-    int mergeToLeft(int index) {
+    int mergeToLeft(int index, Store store) {
         int at = index;
-        while (at > 0) {
-            Struct right = structs[at];
-            Struct left = structs[at - 1];
-            if (left.isDeleted() != right.isDeleted() || !left.merge(right)) {
-                break;
-            }
+        while (at > 0 && structs[at - 1].isContinuedBy(structs[at])) {
             at--;
+        }
+        // From the left, so that each unit is copied once.
+        for (int i = at + 1; i <= index; i++) {
+            structs[at].merge(structs[i]);
+            store.weigh(-structs[i].ownWeight());
         }
         int merged = index - at;
         if (merged > 0) {

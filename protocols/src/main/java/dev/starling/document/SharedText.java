@@ -50,7 +50,7 @@ public final class SharedText extends SharedType {
         if (!text.isEmpty()) {
             change(transaction -> {
                 TextCursor cursor = TextCursor.at(transaction, node, index);
-                cursor.insert(new Content.Text(text), Formats.copy(cursor.inForce()));
+                cursor.insert(Content.Text.of(text), Formats.copy(cursor.inForce()));
             });
         }
     }
@@ -58,7 +58,7 @@ public final class SharedText extends SharedType {
     /** Inserts text with exactly these formats. */
     public void insert(int index, String text, Map<String, ?> formats) {
         if (!text.isEmpty()) {
-            change(transaction -> TextCursor.at(transaction, node, index).insert(new Content.Text(text), of(formats)));
+            change(transaction -> TextCursor.at(transaction, node, index).insert(Content.Text.of(text), of(formats)));
         }
     }
 
@@ -104,7 +104,7 @@ public final class SharedText extends SharedType {
                 switch (step) {
                     case Delta.Insert(String text, Map<String, @Nullable Object> formats) -> {
                         if (!text.isEmpty()) {
-                            cursor.insert(new Content.Text(text), of(formats));
+                            cursor.insert(Content.Text.of(text), of(formats));
                         }
                     }
                     case Delta.Insert(Object value, Map<String, @Nullable Object> formats) ->

@@ -16,8 +16,13 @@ final class Skipped extends Struct {
     }
 
     @Override
-    boolean merge(Struct next) {
+    boolean isContinuedBy(Struct next) {
         return false;
+    }
+
+    @Override
+    void merge(Struct next) {
+        throw new IllegalStateException("a hole is in no store");
     }
 
     @Override

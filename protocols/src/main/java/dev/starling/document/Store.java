@@ -1,30 +1,96 @@
 package dev.starling.document;
 
+import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** All that is known, by who has written it. */
 final class Store {
-    static final Comparator<Replica> HIGHEST_FIRST =
-            Comparator.comparingLong((Replica replica) -> replica.id).reversed();
+    static final Comparator<Replica> HIGHEST_FIRST = (one, other) -> Long.compare(other.id, one.id);
 
-    private final Map<Long, Replica> replicas = new HashMap<>();
+    private static final int REPLICA_WEIGHT = 80;
 
-    Store() {}
+    /** By the hash of their ids, or at the next place that is free; a map would take as much memory as a client's one edit. */
+    private @Nullable Replica[] replicas = new Replica[4];
+
+    private int count;
+    /** Odd, and another one in each copy: nobody who does not know it chooses ids that meet at one place. */
+    private final long scatter;
+
+    /** What has brought an item back after it was deleted. */
+    private final IdentityHashMap<Item, Id> redone = new IdentityHashMap<>(0);
+
+    private long weight;
+    long weightMax = ByteReader.WEIGHT_MAX;
+
+    Store(long seed) {
+        scatter = (seed + 1) * 0x9e37_79b9_7f4a_7c15L | 1;
+    }
+
+    /** Bytes of memory that all of it takes, about. */
+    long weight() {
+        return weight;
+    }
+
+    void weigh(long more) {
+        weight += more;
+    }
+
+    private int place(long client) {
+        int at = (int) ((client * scatter) >>> (Long.SIZE - Integer.numberOfTrailingZeros(replicas.length)));
+        for (Replica other = replicas[at]; other != null && other.id != client; other = replicas[at]) {
+            at = (at + 1) & (replicas.length - 1);
+        }
+        return at;
+    }
+
+    @Nullable
+    Replica known(long client) {
+        return replicas[place(client)];
+    }
 
     Replica of(long client) {
-        return replicas.computeIfAbsent(client, Replica::new);
+        Replica replica = known(client);
+        if (replica == null) {
+            replica = new Replica(client);
+            replicas[place(client)] = replica;
+            weight += REPLICA_WEIGHT;
+            if (++count > replicas.length / 2) {
+                @Nullable Replica[] before = replicas;
+                replicas = new Replica[2 * before.length];
+                for (Replica each : before) {
+                    if (each != null) {
+                        replicas[place(each.id)] = each;
+                    }
+                }
+            }
+        }
+        return replica;
+    }
+
+    /** A client that an update names: whoever names ever new ones fills the document, also where nothing comes of them. */
+    Replica named(long client) {
+        Replica replica = known(client);
+        if (replica == null && weight + REPLICA_WEIGHT > weightMax) {
+            throw new DocumentFull(weightMax);
+        }
+        return replica == null ? of(client) : replica;
+    }
+
+    IdentityHashMap<Item, Id> redone() {
+        return redone;
     }
 
     /** Those who have written something, the highest id first, as updates have them. */
     List<Replica> writers() {
-        List<Replica> writers = new ArrayList<>(replicas.size());
-        for (Replica replica : replicas.values()) {
-            if (replica.size() > 0) {
+        List<Replica> writers = new ArrayList<>(count);
+        for (Replica replica : replicas) {
+            if (replica != null && replica.size() > 0) {
                 writers.add(replica);
             }
         }
@@ -71,8 +137,8 @@ final class Store {
     Found followed(Replica replica, long clock) {
         Struct struct = at(replica, clock);
         long unit = clock - struct.clock;
-        while (struct instanceof Item item && item.redone != null) {
-            Id again = item.redone;
+        while (struct instanceof Item item && item.isRedone()) {
+            Id again = item.redone();
             struct = at(again.client(), again.clock() + unit);
             unit = again.clock() + unit - struct.clock;
         }

@@ -1,10 +1,8 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.Json;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.StructReader;
 import dev.starling.document.wire.StructWriter;
-import dev.starling.document.wire.Undefined;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,17 +23,33 @@ final class Structs {
         long clients = in.number();
         for (long i = 0; i < clients; i++) {
             long count = in.number();
-            Replica client = store.of(in.client());
+            Replica client = store.named(in.client());
             long clock = in.number();
             List<Struct> structs = new ArrayList<>();
             for (long j = 0; j < count; j++) {
                 Struct struct = read(in, store, client, clock);
+                // Its values were weighed as they were read.
+                in.in().weigh(struct.ownWeight());
                 structs.add(struct);
                 clock += struct.length;
+                if (clock > Struct.CLOCK_MAX) {
+                    throw new MalformedUpdate("a client writes " + Struct.CLOCK_MAX + " units at most");
+                }
             }
             all.put(client, structs);
         }
         return all;
+    }
+
+    /** Bytes of memory that those take which the document does not have yet. */
+    static long weightOfNews(Map<Replica, List<Struct>> all) {
+        long weight = 0;
+        for (List<Struct> structs : all.values()) {
+            for (Struct struct : structs) {
+                weight += struct.end() > struct.client.next() ? struct.weight() : 0;
+            }
+        }
+        return weight;
     }
 
     private static Struct read(StructReader in, Store store, Replica client, long clock) {
@@ -47,16 +61,32 @@ final class Structs {
         if (ref == Skipped.REF) {
             return new Skipped(client, clock, in.number());
         }
-        Id origin = (info & Item.HAS_ORIGIN) == 0 ? null : new Id(store.of(in.leftClient()), in.leftClock());
+        Id origin = (info & Item.HAS_ORIGIN) == 0 ? null : new Id(store.named(in.leftClient()), in.leftClock());
         Id rightOrigin =
-                (info & Item.HAS_RIGHT_ORIGIN) == 0 ? null : new Id(store.of(in.rightClient()), in.rightClock());
+                (info & Item.HAS_RIGHT_ORIGIN) == 0 ? null : new Id(store.named(in.rightClient()), in.rightClock());
         Parent parent = null;
         String key = null;
         if (origin == null && rightOrigin == null) {
-            parent = in.root() ? new Parent.Root(in.string()) : new Id(store.of(in.leftClient()), in.leftClock());
+            parent = in.root() ? new Parent.Root(in.string()) : new Id(store.named(in.leftClient()), in.leftClock());
             key = (info & Item.HAS_KEY) == 0 ? null : in.string();
         }
+        if (isBeyond(origin) || isBeyond(rightOrigin) || isBeyond(parent)) {
+            throw new MalformedUpdate("a number is out of range");
+        }
+        if (isAhead(origin, client, clock) || isAhead(rightOrigin, client, clock) || isAhead(parent, client, clock)) {
+            // Found out later, it would keep all that waits with it from being taken in.
+            throw new MalformedUpdate("something refers to itself, or to what comes after it");
+        }
         return new Item(client, clock, origin, rightOrigin, parent, key, content(ref, in));
+    }
+
+    /** Differences of format 2 add up to anything. */
+    private static boolean isBeyond(@Nullable Parent named) {
+        return named instanceof Id id && id.clock() > Struct.CLOCK_MAX;
+    }
+
+    private static boolean isAhead(@Nullable Parent named, Replica client, long clock) {
+        return named instanceof Id(Replica of, long at) && of == client && at >= clock;
     }
 
     private static Content content(int ref, StructReader in) {
@@ -65,13 +95,12 @@ final class Structs {
             case 2 -> {
                 List<@Nullable Object> values = new ArrayList<>();
                 for (long left = in.length(); left > 0; left--) {
-                    String text = in.string();
-                    values.add(text.equals("undefined") ? Undefined.VALUE : Json.parse(text));
+                    values.add(in.jsonText());
                 }
-                yield new Content.Row(values, true);
+                yield new Content.JsonRow(values.toArray(), 0, values.size());
             }
             case 3 -> new Content.Binary(in.bytes());
-            case 4 -> new Content.Text(in.string());
+            case 4 -> Content.Text.of(in.string());
             case 5 -> new Content.Embed(in.json());
             case 6 -> new Content.Format(in.key(), in.json());
             case 7 -> {
@@ -86,7 +115,7 @@ final class Structs {
                 for (long left = in.length(); left > 0; left--) {
                     values.add(in.any());
                 }
-                yield new Content.Row(values, false);
+                yield Content.Row.of(values);
             }
             case 9 -> new Content.Sub(new SubDocument(in.string(), options(in.any())));
             default -> throw new MalformedUpdate("content of the unknown kind " + ref);
@@ -108,15 +137,31 @@ final class Structs {
         }
         out.number(news.size());
         for (Replica client : news) {
-            long from = known.applyAsLong(client);
-            int first = client.find(from);
-            out.number(client.size() - first);
-            out.client(client.id);
-            out.number(from);
-            client.at(first).write(out, from - client.at(first).clock);
-            for (int i = first + 1; i < client.size(); i++) {
-                client.at(i).write(out, 0);
-            }
+            write(out, client, known.applyAsLong(client), client.size());
+        }
+    }
+
+    /** Writes what has come with a transaction. */
+    static void write(StructWriter out, Transaction transaction) {
+        List<Transaction.Growth> grown = transaction.grown();
+        if (grown.size() > 1) {
+            grown = new ArrayList<>(grown);
+            grown.sort((one, other) -> Store.HIGHEST_FIRST.compare(one.client, other.client));
+        }
+        out.number(grown.size());
+        for (Transaction.Growth growth : grown) {
+            write(out, growth.client, growth.before, growth.client.find(growth.client.after(transaction) - 1) + 1);
+        }
+    }
+
+    private static void write(StructWriter out, Replica client, long fromClock, int untilIndex) {
+        int first = client.find(fromClock);
+        out.number(untilIndex - first);
+        out.client(client.id);
+        out.number(fromClock);
+        client.at(first).write(out, fromClock - client.at(first).clock);
+        for (int i = first + 1; i < untilIndex; i++) {
+            client.at(i).write(out, 0);
         }
     }
 

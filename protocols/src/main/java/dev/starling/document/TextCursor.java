@@ -89,6 +89,12 @@ final class TextCursor {
 
     /** Inserts a text, a value or a type with exactly these formats; those in force that are not among them are ended before it. */
     void insert(Content content, Map<String, @Nullable Object> formats) {
+        if (formats.isEmpty() && !text.isFormatted()) {
+            passWhatIsSaid(formats);
+            putUnits(content);
+            passWhatIsSaid(formats);
+            return;
+        }
         Map<String, @Nullable Object> wanted = new LinkedHashMap<>(formats);
         inForce.keySet().forEach(key -> {
             if (!wanted.containsKey(key)) {
@@ -97,12 +103,15 @@ final class TextCursor {
         });
         passWhatIsSaid(wanted);
         Map<String, @Nullable Object> before = begin(wanted);
-        long at = index;
+        putUnits(content);
+        end(before);
+    }
+
+    private void putUnits(Content content) {
         long length = content.length();
         put(content);
-        text.moved(at, length);
+        text.moved(index, length);
         forward();
-        end(before);
     }
 
     /** Goes on over what is deleted, and over format items that say what is wanted already. */
@@ -180,8 +189,7 @@ final class TextCursor {
             forward();
         }
         if (rest > 0) {
-            put(new Content.Text("\n".repeat((int) rest)));
-            forward();
+            putUnits(Content.Text.of("\n".repeat((int) rest)));
         }
         end(before);
     }
@@ -200,7 +208,7 @@ final class TextCursor {
             }
             forward();
         }
-        if (first != null) {
+        if (first != null && text.isFormatted()) {
             tidy(first, formatsBefore);
         }
         text.moved(at, rest - units);

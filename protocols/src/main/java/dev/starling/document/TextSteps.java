@@ -18,6 +18,11 @@ final class TextSteps {
 
     private final Map<String, @Nullable Object> now = new LinkedHashMap<>();
 
+    /** Inserted text with equal formats, which is no step yet. */
+    private final StringBuilder run = new StringBuilder();
+
+    private Map<String, @Nullable Object> formatsOfRun = Map.of();
+
     TextSteps(Transaction transaction, Node text) {
         this.transaction = transaction;
         this.text = text;
@@ -25,8 +30,8 @@ final class TextSteps {
 
     List<Delta> all() {
         for (Item item = text.first; item != null; item = item.right) {
-            boolean was = !transaction.adds(item) && (!item.isDeleted() || transaction.deletes(item));
-            boolean is = !item.isDeleted();
+            boolean was = transaction.wasThere(item);
+            boolean is = transaction.isThere(item);
             if (item.content instanceof Content.Format format) {
                 if (was) {
                     Formats.apply(before, format);
@@ -38,13 +43,17 @@ final class TextSteps {
                 add(new Delta.Retain(item.length, changed()));
             } else if (was) {
                 add(new Delta.Delete(item.length));
+            } else if (is && item.content instanceof Content.Text chars) {
+                if (!now.equals(formatsOfRun)) {
+                    endRun();
+                    formatsOfRun = Formats.copy(now);
+                }
+                run.append(chars.chars());
             } else if (is) {
-                Object value = item.content instanceof Content.Text chars
-                        ? chars.chars().toString()
-                        : item.content.value(0);
-                add(new Delta.Insert(value, Formats.copy(now)));
+                add(new Delta.Insert(item.content.value(0), Formats.copy(now)));
             }
         }
+        endRun();
         while (!steps.isEmpty()
                 && steps.getLast() instanceof Delta.Retain(long length, Map<String, @Nullable Object> formats)
                 && formats.isEmpty()) {
@@ -66,7 +75,15 @@ final class TextSteps {
         return changed;
     }
 
+    private void endRun() {
+        if (!run.isEmpty()) {
+            steps.add(new Delta.Insert(run.toString(), formatsOfRun));
+            run.setLength(0);
+        }
+    }
+
     private void add(Delta step) {
+        endRun();
         Delta joined = steps.isEmpty() ? null : joined(steps.getLast(), step);
         if (joined != null) {
             steps.removeLast();
@@ -83,11 +100,6 @@ final class TextSteps {
                 && next instanceof Delta.Retain(long more, Map<String, @Nullable Object> same)
                 && formats.equals(same)) {
             return new Delta.Retain(length + more, formats);
-        }
-        if (last instanceof Delta.Insert(String text, Map<String, @Nullable Object> formats)
-                && next instanceof Delta.Insert(String more, Map<String, @Nullable Object> same)
-                && formats.equals(same)) {
-            return new Delta.Insert(text + more, formats);
         }
         return null;
     }

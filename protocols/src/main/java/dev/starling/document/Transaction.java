@@ -10,19 +10,43 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes that belong together: observers hear of them at once, and others get them as one update. */
 final class Transaction {
+    /** A client has grown in a transaction that is not over; observers of that one may begin more. */
+    static final class Growth {
+        final Transaction by;
+        final Replica client;
+        final long before;
+
+        /** Of the same client in a later transaction. */
+        @Nullable
+        Growth next;
+
+        Growth(Transaction by, Replica client, long before) {
+            this.by = by;
+            this.client = client;
+            this.before = before;
+        }
+    }
+
+    /** Later ones have higher ones. */
+    final long number;
+
     private final Document document;
     private final @Nullable Object origin;
-    private final boolean local;
+    private boolean local;
     private final Ranges deleted = new Ranges();
-    private final List<Replica> grown = new ArrayList<>(1);
+    private final List<Growth> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
     /** By type the keys that have changed; null among them for its list. */
     private final Map<Node, Set<@Nullable String>> changed = new LinkedHashMap<>();
 
+    /** Whose list is among them already. */
+    private @Nullable Node lastList;
+
     private final Set<SubDocument> added = new LinkedHashSet<>(0);
     private final Set<SubDocument> removed = new LinkedHashSet<>(0);
 
-    Transaction(Document document, @Nullable Object origin, boolean local) {
+    Transaction(Document document, long number, @Nullable Object origin, boolean local) {
+        this.number = number;
         this.document = document;
         this.origin = origin;
         this.local = local;
@@ -42,10 +66,16 @@ final class Transaction {
         return local;
     }
 
+    void local(boolean now) {
+        local = now;
+    }
+
     void append(Struct struct) {
-        if (struct.client.append(struct, this)) {
-            grown.add(struct.client);
+        Growth first = struct.client.append(struct, this);
+        if (first != null) {
+            grown.add(first);
         }
+        document.store().weigh(struct.weight());
     }
 
     void deleted(Struct struct) {
@@ -56,7 +86,7 @@ final class Transaction {
         return deleted;
     }
 
-    List<Replica> grown() {
+    List<Growth> grown() {
         return grown;
     }
 
@@ -71,9 +101,13 @@ final class Transaction {
 
     /** Nobody is told of a type that has come, or gone, with this very transaction. */
     void changed(Node type, @Nullable String key) {
+        if (key == null && type == lastList) {
+            return;
+        }
         Item holder = type.holder();
         if (holder == null || (holder.clock < holder.client.before(this) && !holder.isDeleted())) {
             changed.computeIfAbsent(type, any -> new LinkedHashSet<>()).add(key);
+            lastList = key == null ? type : lastList;
         }
     }
 
@@ -107,13 +141,28 @@ final class Transaction {
         return !grown.isEmpty() || !deleted.isEmpty();
     }
 
-    /** Whether an item has come with it. */
+    /** Whether an item has come with it, or later. */
     boolean adds(Struct struct) {
         return struct.clock >= struct.client.before(this);
     }
 
-    /** Whether an item has gone with it. */
+    /** Whether an item has come with a transaction that an observer has begun since. */
+    boolean comesLater(Struct struct) {
+        return struct.clock >= struct.client.after(this);
+    }
+
+    /** Whether it has deleted an item. */
     boolean deletes(Struct struct) {
         return deleted.contains(struct.client, struct.clock);
+    }
+
+    /** Whether an item was there, and not deleted, when it began. */
+    boolean wasThere(Item item) {
+        return !adds(item) && (!item.isDeleted() || deletes(item) || document.deletesLater(item));
+    }
+
+    /** The same when it ended. */
+    boolean isThere(Item item) {
+        return !comesLater(item) && (!item.isDeleted() || document.deletesLater(item));
     }
 }

@@ -104,9 +104,8 @@ public final class UndoHistory {
             return;
         }
         Ranges inserted = new Ranges();
-        for (Replica client : transaction.grown()) {
-            long from = client.before(transaction);
-            inserted.add(client, from, client.next() - from);
+        for (Transaction.Growth growth : transaction.grown()) {
+            inserted.add(growth.client, growth.before, growth.client.after(transaction) - growth.before);
         }
         Deque<Step> stack = turning == null ? done : turning;
         long now = nowMs.getAsLong();
@@ -177,7 +176,7 @@ public final class UndoHistory {
         List<Item> toDelete = new ArrayList<>();
         step.inserted.visit(transaction, struct -> {
             Struct now = struct;
-            if (struct instanceof Item item && item.redone != null) {
+            if (struct instanceof Item item && item.isRedone()) {
                 Store.Found found = document.store().followed(item.client, item.clock);
                 now = found.unit() > 0 && found.struct() instanceof Item whole
                         ? Store.cut(whole, found.unit(), transaction)
@@ -207,12 +206,12 @@ public final class UndoHistory {
 
     /** Inserts a copy of something deleted; null where that cannot be done. */
     private @Nullable Item bringBack(Item gone, Set<Item> others, Ranges toDelete, Transaction transaction) {
-        if (gone.redone != null) {
-            return at(gone.redone, transaction);
+        if (gone.isRedone()) {
+            return at(gone.redone(), transaction);
         }
         Item holder = gone.home().holder();
         if (holder != null && holder.isDeleted()) {
-            if (holder.redone == null
+            if (!holder.isRedone()
                     && (!others.contains(holder) || bringBack(holder, others, toDelete, transaction) == null)) {
                 return null;
             }
@@ -240,14 +239,14 @@ public final class UndoHistory {
             left = type.entry(gone.key);
         }
         Item again = new Item(transaction, left, right, type, gone.key, gone.content.copy());
-        gone.redone = again.first();
+        gone.redoneBy(again.first());
         keep(again, true);
         again.integrate(transaction, 0);
         return again;
     }
 
     private boolean isOurs(Item later, Ranges toDelete) {
-        return later.redone != null
+        return later.isRedone()
                 || toDelete.contains(later.client, later.clock)
                 || done.stream().anyMatch(step -> step.deleted.contains(later.client, later.clock))
                 || undone.stream().anyMatch(step -> step.deleted.contains(later.client, later.clock));
@@ -262,8 +261,8 @@ public final class UndoHistory {
 
     private Item latest(Item from, Transaction transaction) {
         Item item = from;
-        while (item.redone != null) {
-            item = at(item.redone, transaction);
+        while (item.isRedone()) {
+            item = at(item.redone(), transaction);
         }
         return item;
     }
@@ -274,7 +273,7 @@ public final class UndoHistory {
         for (Item item = from; item != null; item = right ? item.right : item.left) {
             Item trace = item;
             while (trace != null && trace.home().holder() != holder) {
-                trace = trace.redone == null ? null : at(trace.redone, transaction);
+                trace = trace.isRedone() ? at(trace.redone(), transaction) : null;
             }
             if (trace != null) {
                 return trace;

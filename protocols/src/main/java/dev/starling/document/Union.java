@@ -39,7 +39,7 @@ final class Union {
             Struct struct = part.struct;
             if (!joined.isEmpty()) {
                 long end = joined.getLast().end();
-                if (struct.end() <= end && struct.length > 0) {
+                if (struct.end() <= end && struct.clock < end) {
                     continue;
                 }
                 if (struct.clock > end) {

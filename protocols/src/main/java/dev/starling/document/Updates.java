@@ -22,6 +22,14 @@ public final class Updates {
             return new Parts(structs, deleted);
         }
 
+        Ranges written() {
+            Ranges written = new Ranges();
+            structs.forEach((client, all) -> all.stream()
+                    .filter(struct -> !(struct instanceof Skipped))
+                    .forEach(struct -> written.add(client, struct.clock, struct.length)));
+            return written;
+        }
+
         byte[] write(StructWriter out) {
             Structs.write(out, structs);
             deleted.write(out);
@@ -40,7 +48,7 @@ public final class Updates {
     }
 
     private static byte[] merge(List<byte[]> updates, Function<byte[], StructReader> format, StructWriter out) {
-        Store store = new Store();
+        Store store = new Store(0);
         List<Map<Replica, List<Struct>>> all = new ArrayList<>();
         Ranges deleted = new Ranges();
         for (byte[] update : updates) {
@@ -53,23 +61,37 @@ public final class Updates {
 
     /** What somebody with this state vector lacks of an update in format 1. */
     public static byte[] difference(byte[] update, byte[] stateVector) {
-        Parts parts = Parts.read(StructReader.format1(update), new Store());
+        Parts parts = Parts.read(StructReader.format1(update), new Store(0));
         Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
         return new Parts(Union.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
     }
 
+    /** Whether others have together all that an update writes and deletes; in format 1. */
+    public static boolean isWithin(byte[] update, List<byte[]> others) {
+        Store store = new Store(0);
+        Ranges written = new Ranges();
+        Ranges deleted = new Ranges();
+        for (byte[] other : others) {
+            Parts parts = Parts.read(StructReader.format1(other), store);
+            written.addAll(parts.written());
+            deleted.addAll(parts.deleted);
+        }
+        Parts parts = Parts.read(StructReader.format1(update), store);
+        return written.containsAll(parts.written()) && deleted.containsAll(parts.deleted);
+    }
+
     public static byte[] toFormat2(byte[] update) {
-        return Parts.read(StructReader.format1(update), new Store()).write(StructWriter.format2());
+        return Parts.read(StructReader.format1(update), new Store(0)).write(StructWriter.format2());
     }
 
     public static byte[] toFormat1(byte[] update) {
-        return Parts.read(StructReader.format2(update), new Store()).write(StructWriter.format1());
+        return Parts.read(StructReader.format2(update), new Store(0)).write(StructWriter.format1());
     }
 
     /** The state vector of a document that has nothing but this update, in format 1. */
     public static byte[] stateVector(byte[] update) {
         Map<Replica, Long> known = new HashMap<>();
-        Structs.read(StructReader.format1(update), new Store()).forEach((client, structs) -> {
+        Structs.read(StructReader.format1(update), new Store(0)).forEach((client, structs) -> {
             long next = 0;
             for (Struct struct : structs) {
                 if (struct instanceof Skipped || struct.clock != next) {

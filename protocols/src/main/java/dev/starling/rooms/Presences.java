@@ -86,13 +86,14 @@ final class Presences {
 
     /**
      * A browser that has lost its connection comes through another one or another peer, before the old one is known to be dead. It is the
-     * first thing that a connection says. From other peers a newer word is needed to take one of ours.
+     * first thing that a connection says; later on, one that shows nothing itself repeats what it was told. From other peers a newer word is needed to take one of ours.
      */
     private static boolean mayTakeOver(Presence known, ClientState said, Voice by) {
         return said.json() != null
                 && switch (by) {
                     case Voice.Own own -> true;
-                    case Voice.Visitor visitor -> visitor.clients.isEmpty() && said.clock() >= known.clock;
+                    case Voice.Visitor visitor ->
+                        visitor.clients.isEmpty() && said.clock() >= known.clock + (visitor.answered ? 1 : 0);
                     case Voice.Member member ->
                         known.voice instanceof Voice.Member ? said.clock() >= known.clock : said.clock() > known.clock;
                 };
@@ -110,13 +111,15 @@ final class Presences {
         });
     }
 
-    void glimpse(long client, Voice by, Bytes glimpse) {
+    /** Whether it is news. */
+    boolean glimpse(long client, Voice by, Bytes glimpse) {
         Presence presence = all.get(client);
         if (presence == null || presence.voice != by || presence.json == null || presence.glimpse.equals(glimpse)) {
-            return;
+            return false;
         }
         presence.glimpse = glimpse;
         glimpsed.add(client);
+        return true;
     }
 
     void forget(long nowNs) {

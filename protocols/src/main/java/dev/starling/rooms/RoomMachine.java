@@ -8,6 +8,7 @@ import dev.starling.document.SyncMessages;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
 import dev.starling.rooms.Voice.Member;
 import dev.starling.rooms.Voice.Own;
@@ -40,6 +41,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     static final int GLIMPSE = 64;
     /** Where else the room can be entered. */
     static final int DOORS = 65;
+
+    /** Whoever takes glimpses answers after so many messages. */
+    public static final int TAKEN_AT_ONCE = Taker.TAKEN_AT_ONCE;
 
     private static final int TRY_LATER = 1013;
     private static final int TOO_LONG = 4413;
@@ -209,9 +213,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 case AWARENESS -> shows(from, new ByteReader(in.block()), env);
                 case QUERY -> send(from, awareness(presences.states(presences.present())), env);
                 case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
+                case DOORS -> wantsDoors(from, env);
                 // Auth, with which only servers have something to say, and what nobody knows.
                 default -> refuse(RoomRefusal.MALFORMED, env);
             }
+        } catch (DocumentFull full) {
+            refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
+            dismiss(from, TOO_LONG, "the document is full: " + full.getMessage(), env);
         } catch (MalformedUpdate wrong) {
             // The connection stays, as with y-websocket's own server: what came before the mistake counts.
             refuse(RoomRefusal.MALFORMED, env);
@@ -220,6 +228,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void sync(Visitor from, Bytes message, Env<? super RoomOutput> env) {
         boolean writes = !message.isEmpty() && message.at(0) != 0;
+        from.answered |= writes;
         if (writes && !hasRoom(message.length(), env.nowNs())) {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
             dismiss(from, TOO_LONG, "the document has its full length of " + config.documentBytesMax() + " bytes", env);
@@ -283,15 +292,27 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             taker = new Taker();
             taker.owe(presences.present());
             from.taker = taker;
-            send(from, doorsMessage(), env);
+            wantsDoors(from, env);
             tellGlimpses(from, env);
         } else if (glimpse.isEmpty()) {
             taker.took();
             tellGlimpses(from, env);
         }
         if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
-            presences.glimpse(from.clients.iterator().next(), from, glimpse);
+            long client = from.clients.iterator().next();
+            if (presences.glimpse(client, from, glimpse)) {
+                // At once: they gather for their browsers themselves.
+                neighbours.forEach((neighbour, near) -> {
+                    near.owe(List.of(client));
+                    tellGlimpses(neighbour, near, env);
+                });
+            }
         }
+    }
+
+    private void wantsDoors(Visitor from, Env<? super RoomOutput> env) {
+        from.wantsDoors = true;
+        send(from, doorsMessage(), env);
     }
 
     // ---- this peer's application
@@ -448,7 +469,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         tellPeers(news.stream().filter(presences::isOurs).toList(), env);
         if (doorsChanged) {
             doorsChanged = false;
-            send(takingGlimpses(), doorsMessage(), env);
+            send(wantingDoors(), doorsMessage(), env);
         }
     }
 
@@ -459,13 +480,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 tellGlimpses(visitor, env);
             }
         }
-        List<Long> ours = of.stream().filter(presences::isOurs).toList();
-        neighbours.forEach((neighbour, taker) -> {
-            taker.owe(ours);
-            tellGlimpses(neighbour, taker, env);
-        });
         if (!allNear()) {
-            untold.addAll(ours);
+            of.stream().filter(presences::isOurs).forEach(untold::add);
         }
     }
 
@@ -499,9 +515,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    private List<Long> takingGlimpses() {
+    private List<Long> wantingDoors() {
         return visitors.values().stream()
-                .filter(visitor -> visitor.taker != null)
+                .filter(visitor -> visitor.wantsDoors)
                 .map(visitor -> visitor.number)
                 .toList();
     }

@@ -9,7 +9,9 @@ import java.util.Set;
 /** Somebody who takes glimpses: a few messages at once, so that whoever is slow gets the latest, and not all that were. */
 final class Taker {
     /** The way there and back may be long. */
-    private static final int CREDIT = 3;
+    private static final int CREDIT = 6;
+    /** So many messages are answered together: an answer costs as much as what it answers. */
+    static final int TAKEN_AT_ONCE = 3;
 
     private int credit = CREDIT;
     /** Those of whom he has not got the latest. */
@@ -20,7 +22,7 @@ final class Taker {
     }
 
     void took() {
-        credit = Math.min(CREDIT, credit + 1);
+        credit = Math.min(CREDIT, credit + TAKEN_AT_ONCE);
     }
 
     /** What leaves now, without what is his own. */

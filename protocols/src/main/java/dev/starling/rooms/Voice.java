@@ -17,6 +17,12 @@ sealed interface Voice {
     final class Visitor implements Voice {
         final long number;
         final Set<Long> clients = new LinkedHashSet<>();
+        /** Whether it has answered our first message: from then on what it says of clients may be an echo of ours. */
+        boolean answered;
+
+        /** Whether it is told where else the room can be entered. */
+        boolean wantsDoors;
+
         /** Once it has said that it takes glimpses, which {@code y-websocket} does not know. */
         @Nullable
         Taker taker;

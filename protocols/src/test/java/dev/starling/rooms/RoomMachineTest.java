@@ -206,6 +206,29 @@ class RoomMachineTest {
     }
 
     @Test
+    void who_shows_nothing_and_repeats_what_he_is_told_takes_nobody_over() {
+        give(new RoomInput.Entered(1));
+        shows(1, 10, 5, "{}");
+        give(new RoomInput.Entered(2));
+        // As y-websocket does: its answer to our state vector, then all awareness that it has got.
+        say(2, "00 01 02 0000");
+        shows(2, 10, 5, "{}");
+        shows(1, 10, 6, "{\"a\":1}");
+        give(new RoomInput.Left(2));
+        assertThat(room.shown()).containsEntry(10L, "{\"a\":1}");
+    }
+
+    @Test
+    void doors_are_told_to_who_asks_for_them_alone() {
+        give(new RoomInput.Entered(1));
+        give(new RoomInput.Entered(2));
+        say(1, "41");
+        give(new RoomInput.Doors(List.of("http://a")));
+        assertThat(sentTo(1)).containsExactly("410108" + Bytes.utf8("http://a").hex());
+        assertThat(sentTo(2)).isEmpty();
+    }
+
+    @Test
     void those_at_other_peers_are_here_until_their_peer_is_silent() {
         give(new RoomInput.Entered(1));
         heard(5_000, new ClientState(30, 4, "{\"a\":1}"));
@@ -258,8 +281,10 @@ class RoomMachineTest {
         assertThat(published()).hasSize(1);
         say(1, "40 0102030407");
         assertThat(published()).as("the word before has not left yet").isEmpty();
-        say(1, "40 0102030408");
-        assertThat(sentTo(2)).as("three are on their way").isEmpty();
+        for (String next : List.of("0a", "0b", "0c", "08")) {
+            say(1, "40 01020304" + next);
+        }
+        assertThat(sentTo(2)).as("six are on their way").isEmpty();
         say(2, "40");
         assertThat(sentTo(2)).containsExactly("40" + "01" + "0a" + "05" + "0102030408");
         give(new RoomInput.Published());
@@ -286,14 +311,14 @@ class RoomMachineTest {
         shows(1, 10, 1, "{}");
         heard(5_000, new ClientState(30, 1, "{}"));
         give(new RoomInput.Near(OTHER, true));
-        for (String next : List.of("01", "02", "03")) {
+        for (String next : List.of("01", "02", "03", "0a", "0b", "0c")) {
             say(1, "40" + next);
             assertThat(glimpsed()).containsExactly(Map.of(10L, Bytes.fromHex(next)));
             assertThat(published()).isEmpty();
         }
         say(1, "40 04");
         say(1, "40 05");
-        assertThat(glimpsed()).as("three are on their way").isEmpty();
+        assertThat(glimpsed()).as("six are on their way").isEmpty();
         give(new RoomInput.Took(OTHER));
         assertThat(glimpsed()).containsExactly(Map.of(10L, Bytes.fromHex("05")));
         give(new RoomInput.Near(OTHER, false));

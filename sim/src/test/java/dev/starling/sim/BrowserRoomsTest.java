@@ -240,6 +240,22 @@ class BrowserRoomsTest {
     }
 
     @Test
+    void all_rooms_together_take_only_so_much_memory_and_one_that_is_closed_gives_it_back() {
+        BrowserRooms rooms =
+                BrowserRooms.on(open(), options -> options.roomsMax(2).weightMax(100_000));
+        Client ann = new Client(10, rooms, "a", "");
+        Client ben = new Client(20, rooms, "b", "");
+        ann.document.text("t").insert(0, "x".repeat(30_000));
+        ben.document.text("t").insert(0, "x".repeat(30_000));
+        assertThat(ann.dismissed).isEmpty();
+        assertThat(ben.dismissed).startsWith("4413 the document is full");
+        ann.visit.left();
+        Client cas = new Client(30, rooms, "c", "");
+        cas.document.text("t").insert(0, "x".repeat(30_000));
+        assertThat(cas.dismissed).isEmpty();
+    }
+
+    @Test
     void twenty_browsers_at_five_peers_edit_at_once_and_end_equal() {
         SplittableRandom random = new SplittableRandom(3);
         List<Peer> peers = new ArrayList<>(List.of(open()));

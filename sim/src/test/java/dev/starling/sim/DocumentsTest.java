@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Document;
 import dev.starling.documents.Documents;
+import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +81,116 @@ class DocumentsTest {
                         SOON))
                 .as("%s|%s|%s", text(ann), text(ben), text(cas))
                 .isTrue();
+    }
+
+    @Test
+    void who_gets_what_was_deleted_alone_tells_the_others_and_a_long_change_reaches_all() {
+        Peer first = open();
+        OpenDocument ann = Documents.on(first).open("plan", "secret");
+        List<OpenDocument> others = new ArrayList<>();
+        while (others.size() < 3) {
+            others.add(Documents.on(open(first)).open("plan", "secret"));
+        }
+        world.run(Duration.ofSeconds(3));
+        write(ann, "x".repeat(60_000));
+        assertThat(world.runUntil(
+                        () -> others.stream().allMatch(one -> text(one).length() == 60_000), SOON))
+                .isTrue();
+        // A peer that has it from an earlier life, and reaches one of them alone.
+        Peer away = open();
+        OpenDocument ben = Documents.on(away).open("plan", "secret");
+        ben.edit(open -> open.apply(ann.with(Document::state)));
+        ben.edit(open -> open.text("t").delete(0, 59_999));
+        world.run(Duration.ofSeconds(61).minus(world.elapsed()).plusSeconds(5));
+        away.connect(List.of(first.addresses().getFirst()), SOON);
+        assertThat(world.runUntil(() -> text(ann).equals("x"), SOON)).isTrue();
+        world.crash(away);
+        assertThat(world.runUntil(
+                        () -> others.stream().allMatch(one -> text(one).equals("x")), Duration.ofSeconds(6)))
+                .isTrue();
+    }
+
+    @Test
+    void what_was_kept_is_there_after_a_crash_and_after_it_was_closed() {
+        MemoryStore store = new MemoryStore();
+        Peer peer = world.peer(options -> options.srp(false).store(store));
+        OpenDocument ann = Documents.on(peer).open("plan", "secret");
+        for (int i = 0; i < 600; i++) {
+            write(ann, "x");
+        }
+        assertThat(ann.keep(SOON)).isTrue();
+        Peer again = world.restart(world.crash(peer));
+        try (OpenDocument after = Documents.on(again).open("plan", "secret")) {
+            write(after, "y");
+        }
+        assertThat(text(Documents.on(again).open("plan", "secret"))).isEqualTo("x".repeat(600) + "y");
+        assertThat(Documents.on(open()).open("plan", "secret").keep(SOON))
+                .as("without a store")
+                .isFalse();
+    }
+
+    @Test
+    void a_group_carries_it_where_there_are_no_streams_also_to_who_comes_after_the_caches_have_forgotten() {
+        List<String> seeds = new ArrayList<>();
+        for (int port : List.of(9001, 9002)) {
+            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:" + port))
+                    .localEndpoint()
+                    .toString());
+        }
+        Supplier<Peer> member = () -> world.peer(options -> seeds.forEach(options::bootstrap));
+        Peer first = member.get();
+        OpenDocument ann = Documents.on(first).open("plan", "secret");
+        // Before there is a group, so that no cache has it; and too long for a direct answer.
+        write(ann, "x".repeat(10_000));
+        ann.over(first.cluster("birds", "nest"));
+        Peer second = member.get();
+        OpenDocument ben = Documents.on(second).open("plan", "secret");
+        write(ben, "y");
+        ben.over(second.cluster("birds", "nest"));
+        assertThat(world.runUntil(
+                        () -> text(ben).length() == 10_001 && text(ann).equals(text(ben)), SOON))
+                .isTrue();
+        ben.edit(open -> open.text("t").delete(0, 10_001));
+        write(ben, "at once");
+        assertThat(world.runUntil(() -> text(ann).equals("at once"), Duration.ofSeconds(1)))
+                .isTrue();
+        assertThat(first.connections()).isEmpty();
+    }
+
+    private static List<Object> texts(History history) {
+        return history.read().stream().map(entry -> entry.fields().get("text")).toList();
+    }
+
+    @Test
+    void nobody_reads_an_answer_before_its_question_though_the_document_has_it_first() {
+        List<OpenDocument> all = new ArrayList<>();
+        while (all.size() < 4) {
+            all.add(Documents.on(open()).open("plan", "secret"));
+        }
+        // Two ask at the same time; a list needs only the one that comes last in it.
+        all.subList(0, 2).sort(Comparator.comparing(one -> one.with(Document::client)));
+        List<byte[]> questions = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            all.get(i).history("chat").add(Map.of("text", "question " + i));
+            questions.add(all.get(i).with(Document::state));
+        }
+        OpenDocument answering = all.get(2);
+        questions.forEach(question -> answering.edit(open -> open.apply(question)));
+        byte[] before = answering.with(Document::stateVector);
+        answering.history("chat").add(Map.of("text", "both"));
+        OpenDocument reading = all.get(3);
+        History history = reading.history("chat");
+        reading.edit(open -> open.apply(questions.get(1)));
+        reading.edit(open -> open.apply(answering.with(his -> his.difference(before))));
+        int there = reading.with(open -> open.array("chat").size());
+        assertThat(there).isEqualTo(2);
+        assertThat(texts(history)).containsExactly("question 1");
+        reading.edit(open -> open.apply(questions.get(0)));
+        assertThat(texts(history)).containsExactly("question 0", "both");
+        reading.edit(open -> open.array("chat").push(7, Map.of("id", "x", "after", List.of("never"), "text", "late")));
+        assertThat(texts(history)).isEmpty();
+        world.run(Duration.ofSeconds(7));
+        assertThat(texts(history)).containsExactly("late");
     }
 
     @Test

@@ -11,10 +11,14 @@ import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Many peers edit one document in virtual time: packets are lost, some peers crash and come back, and the network is two halves for a while. In
@@ -35,7 +39,7 @@ public final class DocumentsExperiment {
     /**
      * One run's settings.
      *
-     * @param edits in all, by whoever is there
+     * @param edits in all, by one after another of those who are there
      * @param loss share of the packets
      * @param crashing share of the peers
      * @param apartSeconds how long the halves do not reach each other
@@ -62,6 +66,7 @@ public final class DocumentsExperiment {
      * What a run came to.
      *
      * @param equal peers that have what most have, at the end
+     * @param editors peers that have edited
      * @param missing words that somebody wrote and most do not have
      * @param contradictions peers that knew of the same changes as others and had something else, at any second
      * @param togetherSeconds from the last edit until all had the same
@@ -73,6 +78,7 @@ public final class DocumentsExperiment {
             int peers,
             int equal,
             int edits,
+            int editors,
             int missing,
             int contradictions,
             int crashed,
@@ -93,6 +99,8 @@ public final class DocumentsExperiment {
     private final List<Peer> peers = new ArrayList<>();
     private final List<OpenDocument> documents = new ArrayList<>();
     private final Map<Integer, Absent> absent = new HashMap<>();
+    private final List<Integer> turns = new ArrayList<>();
+    private final Set<Integer> editors = new HashSet<>();
     private int written;
     private int contradictions;
 
@@ -182,11 +190,25 @@ public final class DocumentsExperiment {
         absent.clear();
     }
 
-    private void write() {
-        int one = random.nextInt(peers.size());
-        while (absent.containsKey(one)) {
-            one = random.nextInt(peers.size());
+    /** In an order by chance, and nobody a second time before all who are there have had their turn. */
+    private int whoseTurn() {
+        if (absent.keySet().containsAll(turns)) {
+            List<Integer> all =
+                    new ArrayList<>(IntStream.range(0, peers.size()).boxed().toList());
+            Collections.shuffle(all, random);
+            turns.addAll(all);
         }
+        Integer one = turns.stream()
+                .filter(any -> !absent.containsKey(any))
+                .findFirst()
+                .orElseThrow();
+        turns.remove(/* element */ one);
+        return one;
+    }
+
+    private void write() {
+        int one = whoseTurn();
+        editors.add(one);
         String word = "w" + written++ + " ";
         documents.get(one).edit(document -> {
             int length = document.text("words").length();
@@ -254,6 +276,7 @@ public final class DocumentsExperiment {
                 peers.size(),
                 most.getValue(),
                 written,
+                editors.size(),
                 missing,
                 contradictions,
                 crashed,

@@ -13,6 +13,7 @@ class DocumentsExperimentTest {
         assertThat(run.isRight()).as("%s", run).isTrue();
         assertThat(run.crashed()).isEqualTo(4);
         assertThat(run.edits()).isEqualTo(120);
+        assertThat(run.editors()).isEqualTo(16);
         assertThat(run.togetherSeconds()).isLessThan(60);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
+import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
 import dev.starling.net.web.RoomPage;
@@ -113,6 +114,26 @@ class ReadmeTest {
             assertThat(same.awaitPeers(1, Duration.ofSeconds(10))).isTrue();
             same.publish("hello flock");
             assertThat(heard.await(Duration.ofSeconds(10))).contains("hello flock");
+        }
+        // end
+    }
+
+    @Test
+    void a_history_for_who_comes_late() {
+        // begin
+        try (SimulatedWorld world = SimulatedWorld.seeded(3)) { // or: RealWorld.open()
+            Peer home = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+            History orders = Documents.on(home).open("shop", "secret").history("orders");
+            orders.add(Map.of("text", "two loaves"));
+            orders.add(Map.of("text", "make that three"));
+
+            Peer late = world.peer(
+                    options -> options.bootstrap(home.addresses().getFirst().toString()));
+            OpenDocument shop = Documents.on(late).open("shop", "secret");
+            shop.share(Duration.ofSeconds(10)); // or read in shop.onChange(…)
+            assertThat(shop.history("orders").read())
+                    .extracting(entry -> entry.fields().get("text"))
+                    .containsExactly("two loaves", "make that three");
         }
         // end
     }

@@ -76,6 +76,13 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
+    @SuppressWarnings("SystemConsoleNull") // since Java 25 there is none without a terminal
+    public boolean isTyped() {
+        java.io.Console terminal = System.console();
+        return terminal != null && terminal.isTerminal();
+    }
+
+    @Override
     public void signalsTo(Stop stop) {
         Signals.goTo(stop);
     }

@@ -63,6 +63,11 @@ public interface Worlds {
         return "";
     }
 
+    /** Whether a person types what comes on stdin. */
+    default boolean isTyped() {
+        return false;
+    }
+
     /** From now on Ctrl-C and the like end a command by {@code stop}, and the process only at the second time. */
     void signalsTo(Stop stop);
 

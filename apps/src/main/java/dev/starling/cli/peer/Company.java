@@ -2,6 +2,7 @@ package dev.starling.cli.peer;
 
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.Console;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import java.util.ArrayList;
@@ -71,8 +72,21 @@ public final class Company {
     /** The same, at this port unless --listen names an address. */
     public void applyAt(int port, PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(Company::isHere);
+        applyAt((here ? HERE : EVERYWHERE) + port, options);
+    }
+
+    /** The same for one who serves others at this address anyway: peers reach him there, too. */
+    public void applyAt(IpAddress served, PeerOptions options) {
+        if (served.isLoopback()) {
+            apply(options);
+        } else {
+            applyAt((served.v4() ? "/ip4/" : "/ip6/") + served + "/tcp/0", options);
+        }
+    }
+
+    private void applyAt(String otherwise, PeerOptions options) {
         if (listen.isEmpty()) {
-            options.listen((here ? HERE : EVERYWHERE) + port);
+            options.listen(otherwise);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));

@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
         header = "Peers edit one document while some crash and the network falls apart; all end equal.",
         description =
                 "For a minute somebody writes now and then; the network is two halves from the tenth second on, and crashed"
-                        + " peers come back in the 40th. Prints equal, missing, contradictions, togetherSeconds,"
+                        + " peers come back in the 40th. Prints equal, editors, missing, contradictions, togetherSeconds,"
                         + " documentBytes, events, cpuSeconds. The exit code is 1 where not all end equal or a word is"
                         + " missing.",
-        footer = "  starling simulate documents --peers 1000 --edits 200 --loss 0.01 --seed 1")
+        footer = "  starling simulate documents --peers 1000 --edits 1000 --loss 0.01 --seed 1")
 final class DocumentsSimulation extends Simulation {
     @Option(names = "--edits", paramLabel = "N", description = "Edits in all. Default: ${DEFAULT-VALUE}.")
     private int edits = 200;
@@ -71,6 +71,7 @@ final class DocumentsSimulation extends Simulation {
                 .with("peers", run.peers())
                 .with("equal", run.equal())
                 .with("edits", run.edits())
+                .with("editors", run.editors())
                 .with("missing", run.missing())
                 .with("contradictions", run.contradictions())
                 .with("crashed", run.crashed())
@@ -83,13 +84,14 @@ final class DocumentsSimulation extends Simulation {
                 line,
                 () -> String.format(
                         Locale.ROOT,
-                        "seed %d: %,d of %,d peers have the same %d s after the last of %,d edits, %,d crashed meanwhile; %,d"
+                        "seed %d: %,d of %,d peers have the same %d s after the last of %,d edits by %,d of them, %,d crashed meanwhile; %,d"
                                 + " words missing, %,d contradictions; %,d bytes, %,d events, %.1f s CPU; trace %s",
                         run.seed(),
                         run.equal(),
                         run.peers(),
                         run.togetherSeconds(),
                         run.edits(),
+                        run.editors(),
                         run.crashed(),
                         run.missing(),
                         run.contradictions(),

@@ -11,7 +11,6 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Problems;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.Company;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.peer.HostSettings;
@@ -19,14 +18,10 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.topics.Gossip;
 import java.io.IOException;
-import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,8 +37,11 @@ import picocli.CommandLine.Parameters;
                     + " what he has missed from anybody who is there; with --state this peer keeps it, too. Who knows the"
                     + " room's name and secret reads and writes; nobody else can.",
             "",
-            "Stays until Ctrl-C; where lines were said, until stdin ends and somebody has them. With --json"
-                    + " {\"event\":\"joined\",\"room\",\"peers\"} and {\"event\":\"message\",\"room\",\"from\",\"text\",\"at\"}."
+            "In a terminal: " + Conversation.COMMANDS + ".",
+            "",
+            "Stays until Ctrl-C; where lines were said or files taken, and none given, until stdin ends and all has arrived. With --json"
+                    + " {\"event\":\"joined\",\"room\",\"peers\"}, {\"event\":\"message\",\"room\",\"from\",\"text\",\"at\",\"file\"},"
+                    + " {\"event\":\"people\",\"room\",\"names\"} and {\"event\":\"received\",\"path\",\"bytes\"}."
         },
         footer = {
             "  starling chat kitchen --listen /ip4/127.0.0.1/tcp/4001",
@@ -52,9 +50,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class ChatCommand extends CliCommand {
     private static final int NAME_CHARS_MAX = 64;
-    private static final int HISTORY_SHOWN = 50;
+    private static final Duration DISK = Duration.ofSeconds(30);
     private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("dd MMM HH:mm", Locale.ROOT);
 
     @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name.")
     private @Nullable String room;
@@ -75,6 +72,25 @@ public final class ChatCommand extends CliCommand {
                             + " any, everybody who knows the room's name comes in.")
     private @Nullable Path secret;
 
+    @Option(names = "--commands", order = 3, description = "Take /send, /get and /who also where stdin is no terminal.")
+    private boolean commands;
+
+    @Option(
+            names = "--into",
+            paramLabel = "DIR",
+            order = 4,
+            description = "Where /get saves. Default: the current folder.")
+    private Path into = Path.of("");
+
+    @Option(
+            names = "--relay-url",
+            paramLabel = "URL",
+            order = 5,
+            description =
+                    "The mailbox server for /send, such as 'starling seed --mailbox', where others do not reach this machine."
+                            + " Default: this peer is its own.")
+    private @Nullable String server;
+
     @Mixin
     private final Company company = new Company();
 
@@ -90,17 +106,38 @@ public final class ChatCommand extends CliCommand {
         settings.check(this);
         String roomName = room();
         String from = name();
+        String key = secret(roomName);
+        ChatFiles.Settings transfers = transfers();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
-            try (OpenDocument document = Documents.on(session.peer()).open("chat " + roomName, secret(roomName))) {
-                talk(session, document, new Talk(roomName, from), console);
-                return ExitCode.DONE;
+            try (OpenDocument document = Documents.on(session.peer()).open(roomName, key);
+                    ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
+                ChatRoom chat = new ChatRoom(document, from);
+                boolean obeys = commands || shell().worlds().isTyped();
+                join(session, document, from, console);
+                if (obeys) {
+                    console.note(Conversation.COMMANDS);
+                }
+                Conversation talk = new Conversation(shell(), console, roomName, chat, files, obeys);
+                talk.print();
+                document.onChange(byOthers -> print(session, talk));
+                talk.print();
+                read(session, talk, console);
+                return leave(session, document, talk, files, console);
             }
         }
     }
 
-    /** Where, and as whom. */
-    private record Talk(String room, String from) {}
+    private ChatFiles.Settings transfers() {
+        if (!Files.isDirectory(into.toAbsolutePath())) {
+            throw usage("--into is a folder that exists, not " + into);
+        }
+        Optional<URI> named = Optional.ofNullable(server)
+                .map(url -> ChatFiles.server(url)
+                        .orElseThrow(() ->
+                                usage("\"" + url + "\" is no mailbox server; one is like ws://192.0.2.7:4000/v1")));
+        return new ChatFiles.Settings(named, into, settings.timeout());
+    }
 
     private String room() {
         if (room == null || room.isBlank()) {
@@ -125,91 +162,64 @@ public final class ChatCommand extends CliCommand {
         return variable.isEmpty() ? otherwise : variable;
     }
 
-    private void talk(HostSession session, OpenDocument document, Talk talk, Console console) {
+    private void join(HostSession session, OpenDocument document, String from, Console console) {
         boolean there = session.await("peers", () -> document.share(company.isExpected() ? FIRST_LOOK : Duration.ZERO));
-        joined(session, document, talk, there, console);
-        ChatRoom chat = new ChatRoom(document);
-        history(chat.read(), talk, console);
-        document.onChange(byOthers -> print(session, chat, talk, console));
-        print(session, chat, talk, console);
-        long said = say(session, chat, talk, console);
-        if (said == 0) {
-            session.stop().await();
-        } else if (!session.await("arrival", () -> document.share(settings.timeout()))) {
-            if (settings.state() == null) {
-                throw new CommandFailed("nobody else came into the room " + talk.room() + " within "
-                        + Durations.text(settings.timeout())
-                        + ": what was said is lost. With --state it is kept until somebody comes.");
-            }
-            console.note("nobody else is there; others get it when this peer runs again with the same --state");
-        }
-    }
-
-    private static void joined(HostSession session, OpenDocument document, Talk talk, boolean there, Console console) {
-        console.note("you are " + talk.from() + "; "
-                + (there ? "others are there" : "nobody else is there yet, Ctrl-C ends it"));
+        console.note(
+                "you are " + from + "; " + (there ? "others are there" : "nobody else is there yet, Ctrl-C ends it"));
         if (!there) {
-            session.peer().addresses().stream()
-                    .findFirst()
-                    .ifPresent(address ->
-                            console.note("others join by  starling chat " + talk.room() + " --bootstrap " + address));
+            company.tellIfAlone(session, console);
+            console.note(Invitation.of("chat", room(), session.peer()));
         }
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("joined")
-                            .with("room", talk.room())
+                            .with("room", room())
                             .with("peers", document.peers())
                             .end());
         }
     }
 
-    /** People see the end of it. */
-    private static void history(List<ChatRoom.Line> lines, Talk talk, Console console) {
-        int from = console.json() ? 0 : Math.max(0, lines.size() - HISTORY_SHOWN);
-        if (from > 0) {
-            console.note(from + " older messages are not shown; --json shows all");
-        }
-        lines.subList(from, lines.size()).forEach(line -> print(line, talk, console));
-    }
-
-    private static void print(HostSession session, ChatRoom chat, Talk talk, Console console) {
+    private static void print(HostSession session, Conversation talk) {
         try {
-            chat.read().forEach(line -> print(line, talk, console));
+            talk.print();
         } catch (Output.Closed | CommandFailed e) {
             session.stop().because(e);
         }
     }
 
-    private static void print(ChatRoom.Line line, Talk talk, Console console) {
-        console.result(
-                () -> JsonLine.event("message")
-                        .with("room", talk.room())
-                        .with("from", line.from())
-                        .with("text", line.text())
-                        .with("at", line.at().toString()),
-                () -> console.paint().faint(TIME.format(line.at().atZone(ZoneId.systemDefault()))) + "  "
-                        + console.paint().strong(TerminalText.inline(line.from())) + "  "
-                        + TerminalText.inline(line.text()));
-    }
-
-    /** Says each line of stdin; returns how many. */
-    private long say(HostSession session, ChatRoom chat, Talk talk, Console console) {
-        InputStream input = shell().in();
-        Lines lines = new Lines(input);
-        long said = 0;
+    /** Until stdin ends. */
+    private void read(HostSession session, Conversation talk, Console console) {
+        Lines lines = new Lines(shell().in());
         while (true) {
             Lines.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
                     .orElse(null);
             if (line == null) {
-                return said;
+                return;
             }
             if (line.problem() != Lines.Problem.NONE) {
                 console.note("not said: " + line.problem().text);
-            } else if (!line.text().isBlank()) {
-                chat.say(new ChatRoom.Line(talk.from(), line.text(), Instant.now()));
-                said++;
+            } else {
+                talk.typed(line.text());
             }
         }
+    }
+
+    private int leave(HostSession session, OpenDocument document, Conversation talk, ChatFiles files, Console console) {
+        int failed = talk.failed() + files.awaitTaken();
+        if (files.isGiving() || (talk.said() == 0 && failed == 0 && !files.hasTaken())) {
+            session.stop().await();
+        } else if (talk.said() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
+            if (!session.await(
+                    "the disk", () -> document.keep(settings.timeout().plus(DISK)))) {
+                throw new CommandFailed("nobody else came into the room " + room() + " within "
+                        + Durations.text(settings.timeout()) + ": what was said is lost. "
+                        + (settings.state() == null
+                                ? "With --state it is kept until somebody comes."
+                                : "It could not be kept in " + settings.state() + "."));
+            }
+            console.note("nobody else is there; others get it when this peer runs again with the same --state");
+        }
+        return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private static Lines.@Nullable Line next(Lines lines) {

@@ -1,66 +1,60 @@
 package dev.starling.cli.topic;
 
-import dev.starling.core.Bytes;
-import dev.starling.document.Delta;
-import dev.starling.document.Document;
-import dev.starling.document.SharedArray;
-import dev.starling.document.SharedType;
+import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
-import java.security.SecureRandom;
+import dev.starling.documents.Presence;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What was said in a room: a list in a shared document, so that whoever comes later has it, too, and what was written alone joins it. */
+/** What was said in a room: a history in a shared document, so that whoever comes later has it, too, and what was written alone joins it. */
 final class ChatRoom {
     /**
      * Something that was said.
      *
      * @param at when, by the clock of whoever said it
      */
-    record Line(String from, String text, Instant at) {}
+    record Line(String from, String text, Instant at, Optional<Offer> offer) {}
 
-    private static final String LIST = "chat";
-    private static final int ID_BYTES = 8;
+    /**
+     * Files that somebody gives.
+     *
+     * @param server the mailbox server where the code is known
+     */
+    record Offer(String name, String code, String server) {}
+
     private static final long SECONDS_MAX = 253_402_300_799L;
 
-    private final OpenDocument document;
-    private final Set<String> mine = new HashSet<>();
-    private final List<Line> unread = new ArrayList<>();
+    private final History history;
+    private final Presence presence;
+    private final String name;
 
     /** Everything that is there already is unread. */
-    ChatRoom(OpenDocument document) {
-        this.document = document;
-        document.with(open -> {
-            take(list(open).toList());
-            return list(open)
-                    .observe(change -> change.steps().forEach(step -> {
-                        if (step instanceof Delta.Insert(List<?> values, Map<String, ?> none)) {
-                            take(values);
-                        }
-                    }));
-        });
+    ChatRoom(OpenDocument document, String name) {
+        this.name = name;
+        history = document.history("chat");
+        presence = document.presence();
+        presence.show(Map.of("user", Map.of("name", name), "terminal", true));
     }
 
-    private static SharedArray list(Document open) {
-        return open.array(LIST);
+    /** What others have said since the last time; what they have put there that is no line is passed over. */
+    List<Line> read() {
+        return history.read().stream()
+                .filter(entry -> !entry.own() && entry.fields().get("text") instanceof String)
+                .map(History.Entry::fields)
+                .map(fields -> new Line(
+                        name(fields.get("from")),
+                        String.valueOf(fields.get("text")),
+                        time(fields.get("at")),
+                        offer(fields.get("file"))))
+                .toList();
     }
 
-    /** Under the document's lock. What others put there that is no line is passed over. */
-    private void take(List<?> values) {
-        for (Object value : values) {
-            Object plain = value instanceof SharedType type ? type.toPlain() : value;
-            if (plain instanceof Map<?, ?> fields
-                    && fields.get("text") instanceof String text
-                    && !mine.remove(String.valueOf(fields.get("id")))) {
-                unread.add(new Line(String.valueOf(fields.get("from")), text, time(fields.get("at"))));
-            }
-        }
+    private static String name(@Nullable Object given) {
+        return given instanceof String text && !text.isBlank() ? text : "somebody";
     }
 
     private static Instant time(@Nullable Object at) {
@@ -68,27 +62,30 @@ final class ChatRoom {
         return Instant.ofEpochMilli(Math.clamp(ms, 0, SECONDS_MAX * 1000));
     }
 
-    /** What others have said since the last time. */
-    List<Line> read() {
-        return document.with(open -> {
-            List<Line> lines = List.copyOf(unread);
-            unread.clear();
-            return lines;
-        });
+    private static Optional<Offer> offer(@Nullable Object file) {
+        return file instanceof Map<?, ?> fields
+                        && fields.get("name") instanceof String called
+                        && fields.get("code") instanceof String code
+                        && fields.get("server") instanceof String server
+                ? Optional.of(new Offer(called, code, server))
+                : Optional.empty();
     }
 
-    void say(Line line) {
-        byte[] id = new byte[ID_BYTES];
-        new SecureRandom().nextBytes(id);
-        String name = Bytes.wrap(id).hex();
+    /** The names of those in terminals and browsers, ours too. */
+    List<String> people() {
+        return presence.everybody().values().stream()
+                .map(state -> name(state.get("user") instanceof Map<?, ?> user ? user.get("name") : null))
+                .sorted()
+                .toList();
+    }
+
+    void say(String text, Optional<Offer> offer) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", name);
-        fields.put("from", line.from());
-        fields.put("text", line.text());
-        fields.put("at", line.at().toEpochMilli());
-        document.edit(open -> {
-            mine.add(name);
-            list(open).push(fields);
-        });
+        fields.put("from", name);
+        fields.put("text", text);
+        fields.put("at", Instant.now().toEpochMilli());
+        offer.ifPresent(
+                file -> fields.put("file", Map.of("name", file.name, "code", file.code, "server", file.server)));
+        history.add(fields);
     }
 }

@@ -28,7 +28,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +58,17 @@ import picocli.CommandLine.Parameters;
 public final class CursorsCommand extends CliCommand {
     private static final int PORT = 8800;
     private static final int ROOM_CHARS_MAX = 200;
+    /** Of what the JVM may have: what browsers may fill. */
+    private static final int MEMORY_SHARE = 4;
+
+    private static final long SAID_AGAIN_NS = 60_000_000_000L;
+    private static final int SAID_MAX = 100;
+    private static final Pattern STRANGER = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
+
+    /** Why browsers were refused lately, and since when that is collected. */
+    private final Set<String> said = new HashSet<>();
+
+    private long saidFromNs = System.nanoTime();
 
     @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name. Default: lobby.")
     private String room = "lobby";
@@ -110,12 +124,14 @@ public final class CursorsCommand extends CliCommand {
         String password = secret != null
                 ? SecretFile.read(secret, this)
                 : SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
-        try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
+        try (HostSession session = HostSession.open(
+                shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
             Documents documents = Documents.on(session.peer());
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
-                            options -> options.opening((name, given) -> open(documents, name, given, password)));
+                            options -> options.opening((name, given) -> open(documents, name, given, password))
+                                    .weightMax(Runtime.getRuntime().maxMemory() / MEMORY_SHARE));
                     Door door = shell().worlds()
                             .door(
                                     rooms,
@@ -123,7 +139,7 @@ public final class CursorsCommand extends CliCommand {
                                             host,
                                             port,
                                             new HashSet<>(origins),
-                                            why -> console.note("not let in: " + why),
+                                            why -> refused(why, console),
                                             at -> "http://" + reachedAt().getFirst() + ":" + at,
                                             given -> isLetIn(given, password) ? ice.json() : "",
                                             QrPicture::svg))) {
@@ -156,7 +172,7 @@ public final class CursorsCommand extends CliCommand {
     /** The room that 'starling chat' has by this name; a browser with a password of its own is in a room of its own. */
     private static Optional<OpenDocument> open(Documents documents, String name, String given, String password) {
         return isLetIn(given, password)
-                ? Optional.of(documents.open("chat " + name, given.isEmpty() ? name : given))
+                ? Optional.of(documents.open(name, given.isEmpty() ? name : given))
                 : Optional.empty();
     }
 
@@ -164,6 +180,19 @@ public final class CursorsCommand extends CliCommand {
         return password.isEmpty()
                 || MessageDigest.isEqual(
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
+    }
+
+    /** Browsers try again and again; each reason is said once a minute. */
+    private synchronized void refused(String why, Console console) {
+        if (System.nanoTime() - saidFromNs > SAID_AGAIN_NS) {
+            saidFromNs = System.nanoTime();
+            said.clear();
+        }
+        if (said.size() < SAID_MAX && said.add(why)) {
+            Matcher stranger = STRANGER.matcher(why);
+            console.note("not let in: " + why
+                    + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""));
+        }
     }
 
     private List<String> reachedAt() {
@@ -182,13 +211,12 @@ public final class CursorsCommand extends CliCommand {
                         .with("room", room)
                         .with("url", url)
                         .with("port", door.port())
-                        .with("peer", session.peer().addresses().getFirst().toString()),
+                        .with("peer", Invitation.address(session.peer()).toString()),
                 () -> console.paint().strong(url));
         if (!console.json() && shell().outIsTerminal()) {
             console.out().lineNow(QrPicture.lines(url));
         }
-        console.note("others open this address; a peer on another machine joins by  starling cursors " + room
-                + " --bootstrap " + session.peer().addresses().getFirst());
+        console.note("others open this address; " + Invitation.of("cursors", room, session.peer()));
         if (console.json()) {
             Presence presence = document.presence();
             AtomicLong last = new AtomicLong();

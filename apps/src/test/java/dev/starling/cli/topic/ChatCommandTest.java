@@ -6,8 +6,13 @@ import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +70,45 @@ class ChatCommandTest {
         assertThat(eve.exitCode()).isEqualTo(1);
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
+        ann.stop();
+    }
+
+    @Test
+    void a_file_that_one_gives_others_get_with_no_server_and_a_program_s_lines_are_no_commands() throws Exception {
+        Path recipe = Files.writeString(folder.resolve("the recipe.txt"), "leeks");
+        Path into = Files.createDirectory(folder.resolve("into"));
+        Files.writeString(into.resolve("the recipe.txt"), "mine");
+        Running ann =
+                new Cli().reads("/send " + recipe + "\n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
+        ann.until("here: ann");
+        String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
+        Result said = new Cli().reads("/get 1\n").call("chat", "kitchen", "--bootstrap", at, "--into", into.toString());
+        assertThat(said.exitCode()).as(said.err()).isZero();
+        ann.until("/get 1");
+        PipedOutputStream typing = new PipedOutputStream();
+        Running ben = new Cli()
+                .reads(new PipedInputStream(typing))
+                .start(
+                        "chat",
+                        "kitchen",
+                        "--bootstrap",
+                        at,
+                        "--commands",
+                        "--timeout",
+                        "50s",
+                        "--into",
+                        into.toString());
+        ben.until("gives the recipe.txt (5 B): /get 1");
+        typing.write("/get 1\n/get 2\n".getBytes(StandardCharsets.UTF_8));
+        typing.close();
+        Result got = ben.end();
+        assertThat(got.out()).contains("saved: ");
+        assertThat(got.err()).contains("/get takes a number from 1 to 1, not \"2\"");
+        assertThat(got.exitCode()).isEqualTo(1);
+        try (Stream<Path> saved = Files.list(into)) {
+            assertThat(saved.map(file -> Assertions.contentOf(file.toFile())))
+                    .containsExactlyInAnyOrder("mine", "leeks");
+        }
         ann.stop();
     }
 }

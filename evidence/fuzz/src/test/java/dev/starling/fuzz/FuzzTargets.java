@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 final class FuzzTargets {
     static final List<FuzzTarget> ALL = Stream.of(
                     DiscoveryTargets.ALL,
+                    DocumentTargets.ALL,
                     DoorTargets.ALL,
                     EncodingTargets.ALL,
                     IdentityTargets.ALL,

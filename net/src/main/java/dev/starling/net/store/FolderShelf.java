@@ -32,7 +32,7 @@ final class FolderShelf implements Shelf {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Bytes> recordsLeft = new ArrayList<>();
-    private Bytes wholeLeft = Bytes.EMPTY;
+    private volatile Bytes wholeNow = Bytes.EMPTY;
 
     /** Records to be written, and whether each is to be there; under the lock. */
     private Map<Bytes, Boolean> waiting = new LinkedHashMap<>();
@@ -57,7 +57,7 @@ final class FolderShelf implements Shelf {
     /** Reads what the last life left; damage is left out, with a warning. */
     void read(Consumer<? super String> warnings) {
         try {
-            wholeLeft = readWhole(warnings);
+            wholeNow = readWhole(warnings);
             SegmentLog found = SegmentLog.open(folder, LIMITS, null);
             found.forEach((key, value) -> recordsLeft.add(Bytes.wrap(value)));
             log = found;
@@ -100,7 +100,7 @@ final class FolderShelf implements Shelf {
 
     @Override
     public Bytes whole() {
-        return wholeLeft;
+        return wholeNow;
     }
 
     @Override
@@ -140,6 +140,7 @@ final class FolderShelf implements Shelf {
         lock.lock();
         try {
             wholeWaiting = Shelf.checkedWhole(content);
+            wholeNow = content;
         } finally {
             lock.unlock();
         }
@@ -184,13 +185,14 @@ final class FolderShelf implements Shelf {
         }
         boolean done = false;
         try {
-            writeRecords(records);
+            // First: it may be all that has what the records had that go.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
                 file.replace(Bytes.concat(content, Bytes.wrap(WholeFile.check(content.shared(), content.length())))
                         .shared());
                 wholeWritten = whole;
             }
+            writeRecords(records);
             done = true;
         } finally {
             if (!done) {

@@ -17,7 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -85,6 +90,14 @@ public final class WebDoor implements AutoCloseable {
     private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final Backlog backlog;
+    /** One thread, which ends when nobody has come for a second. */
+    private final Executor entering = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("starling-rooms").daemon().factory());
 
     private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, Backlog backlog) {
         this.backlog = backlog;
@@ -259,9 +272,7 @@ public final class WebDoor implements AutoCloseable {
         };
         Thread writer = Thread.ofVirtual().name("to a browser").start(() -> write(connection));
         Pace pace = new Pace();
-        Visit visit = target.path().isEmpty()
-                ? rooms.signal(browser)
-                : rooms.enter(target.path(), target.parameters().getOrDefault("password", ""), browser);
+        Visit visit = target.path().isEmpty() ? rooms.signal(browser) : enter(target, browser);
         try {
             connection.messages(
                     new WebConnection.Messages() {
@@ -286,6 +297,13 @@ public final class WebDoor implements AutoCloseable {
             visit.left();
             finish(writer);
         }
+    }
+
+    /** A room's key takes a tenth of a second to make, and a virtual thread that does so keeps others from its carrier. */
+    private Visit enter(Target target, Browser browser) {
+        String password = target.parameters().getOrDefault("password", "");
+        return CompletableFuture.supplyAsync(() -> rooms.enter(target.path(), password, browser), entering)
+                .join();
     }
 
     private static void write(WebConnection connection) {

@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
@@ -191,6 +192,9 @@ public interface ProtocolHost {
 
     /** What a protocol keeps beyond the life of the peer, where the peer has a store; otherwise it lives as long as the peer. */
     Shelf shelf(String name);
+
+    /** Where the shelves are kept, and who tells when they are durable; empty for a peer without a store. */
+    Optional<PeerStore> store();
 
     /** The datagrams of this peer, for protocols beside streams. */
     DatagramDriver datagrams();

@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
@@ -230,6 +231,11 @@ record ProtocolDoor(
     @Override
     public Shelf shelf(String name) {
         return host.shelf(name);
+    }
+
+    @Override
+    public Optional<PeerStore> store() {
+        return host.store();
     }
 
     @Override

@@ -192,6 +192,10 @@ public final class StreamHost implements AutoCloseable {
         });
     }
 
+    Optional<PeerStore> store() {
+        return Optional.ofNullable(options.set().store());
+    }
+
     /** The same for the same name, also without a store. */
     Shelf shelf(String name) {
         PeerStore store = options.set().store();

@@ -1,5 +1,6 @@
 package dev.starling.document.wire;
 
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -10,9 +11,14 @@ public final class ByteReader {
     /** Beyond it JavaScript's numbers have gaps. */
     private static final long NUMBER_MAX = (1L << 53) - 1;
 
+    /** The memory that what is read may take, in bytes, unless something else is allowed. */
+    public static final long WEIGHT_MAX = 256L << 20;
+
     private final byte[] bytes;
     private final int end;
     private int at;
+    private long weightMax = WEIGHT_MAX;
+    private long weight;
 
     public ByteReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
@@ -22,6 +28,23 @@ public final class ByteReader {
         this.bytes = bytes;
         this.at = at;
         this.end = end;
+    }
+
+    /** What is read from here may take so many bytes of memory. */
+    public void allow(long most) {
+        weightMax = most;
+    }
+
+    /**
+     * Something was read that takes so many bytes of memory.
+     *
+     * @throws DocumentFull when that is too much in all
+     */
+    public void weigh(long more) {
+        weight += more;
+        if (weight > weightMax) {
+            throw new DocumentFull(weightMax);
+        }
     }
 
     public boolean hasMore() {
@@ -86,12 +109,10 @@ public final class ByteReader {
         int length = count();
         int from = at;
         at += length;
-        boolean ascii = true;
-        for (int i = from; i < at && ascii; i++) {
-            ascii = bytes[i] >= 0;
-        }
-        if (ascii) {
-            return new String(bytes, from, length, StandardCharsets.ISO_8859_1);
+        String text = new String(bytes, from, length, StandardCharsets.UTF_8);
+        // What is wrong becomes this letter, which may also have been sent.
+        if (text.indexOf('\ufffd') < 0) {
+            return text;
         }
         try {
             return StandardCharsets.UTF_8

@@ -1,11 +1,14 @@
 package dev.starling.document.wire;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Bytes as lib0 writes them. */
 public final class ByteWriter {
     /** What half a surrogate pair becomes, as in JavaScript: U+FFFD. */
     private static final int REPLACEMENT = 0xfffd;
+
+    private static final int SHORT_TEXT = 64;
 
     private byte[] bytes;
     private int size;
@@ -65,6 +68,15 @@ public final class ByteWriter {
 
     /** The length in bytes, then UTF-8. */
     public void string(CharSequence text) {
+        if (text.length() > SHORT_TEXT) {
+            // The JDK is faster, and has another replacement for half a pair.
+            String whole = text.toString();
+            byte[] encoded = whole.getBytes(StandardCharsets.UTF_8);
+            if (new String(encoded, StandardCharsets.UTF_8).equals(whole)) {
+                block(encoded);
+                return;
+            }
+        }
         varUint(utf8Length(text));
         int length = text.length();
         grow(length);

@@ -161,7 +161,7 @@ final class Format1 {
 
         @Override
         public @Nullable Object json() {
-            return Json.parse(in.string());
+            return Values.json(in.string(), in);
         }
 
         @Override

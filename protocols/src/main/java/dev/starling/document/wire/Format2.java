@@ -155,6 +155,11 @@ final class Format2 {
         }
 
         @Override
+        public ByteReader in() {
+            return rest;
+        }
+
+        @Override
         public long number() {
             return rest.varUint();
         }

@@ -6,7 +6,7 @@ public final class Runs {
 
     /** Bytes: each with the length of its run less one; the last run has none and goes on for ever. */
     public static final class ByteRuns {
-        private final ByteWriter out = new ByteWriter();
+        private final ByteWriter out = new ByteWriter(0);
         private int last = -1;
         private long run;
 
@@ -32,7 +32,7 @@ public final class Runs {
 
     /** Numbers: negative where a run follows, whose length less two comes next. */
     public static final class NumberRuns {
-        private final ByteWriter out = new ByteWriter();
+        private final ByteWriter out = new ByteWriter(0);
         private long last;
         private long run;
 
@@ -67,7 +67,7 @@ public final class Runs {
 
     /** Numbers by their differences: twice the difference, and one more where a run of it follows. */
     public static final class DifferenceRuns {
-        private final ByteWriter out = new ByteWriter();
+        private final ByteWriter out = new ByteWriter(0);
         private long last;
         private long difference;
         private long run;

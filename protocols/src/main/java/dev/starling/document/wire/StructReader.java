@@ -13,6 +13,16 @@ public interface StructReader {
         return new Format2.Reader(new ByteReader(update));
     }
 
+    /** Where values are read, and what all that was read weighs. */
+    ByteReader in();
+
+    /** A value of documents of old versions: a text that has JSON. */
+    default @Nullable Object jsonText() {
+        String text = string();
+        in().weigh(Values.weight(null));
+        return text.equals("undefined") ? Undefined.VALUE : Values.json(text, in());
+    }
+
     long number();
 
     long client();

@@ -14,10 +14,55 @@ public final class Values {
     /** Deeper ones are refused. */
     static final int DEPTH_MAX = 1000;
 
+    /** Each level of lists within lists may claim all the bytes that are left. */
+    private static final int RESERVED_MAX = 16;
+
     private static final long WHOLE_MAX = 1L << 53;
     private static final long INDEX_MAX = 0xffff_fffeL;
 
+    /** Bytes of memory that a value takes beside its letters, about: an object and the reference to it. */
+    private static final int WEIGHT = 48;
+    /** The same of a map, and of each of its entries. */
+    private static final int MAP_WEIGHT = 128;
+
     private Values() {}
+
+    /** Bytes of memory that a value takes, about. */
+    public static long weight(@Nullable Object value) {
+        if (value instanceof String text) {
+            return WEIGHT + 2L * text.length();
+        }
+        if (value instanceof Bytes bytes) {
+            return (long) WEIGHT + bytes.length();
+        }
+        long weight = WEIGHT;
+        if (value instanceof Number) {
+            return weight;
+        }
+        if (value instanceof List<?> list) {
+            for (Object each : list) {
+                weight += weight(each);
+            }
+        } else if (value instanceof Map<?, ?> map) {
+            weight += MAP_WEIGHT;
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                weight += WEIGHT + weight(entry.getKey()) + weight(entry.getValue());
+            }
+        }
+        return weight;
+    }
+
+    /** Reads JSON that has come from a reader, whose values count there before they are made. */
+    static @Nullable Object json(String text, ByteReader from) {
+        for (int i = 0; i < text.length(); i++) {
+            switch (text.charAt(i)) {
+                case '{' -> from.weigh(MAP_WEIGHT);
+                case '[', ',', ':' -> from.weigh(WEIGHT);
+                default -> {}
+            }
+        }
+        return Json.parse(text);
+    }
 
     /**
      * A value as it is kept: numbers are Long or Double, arrays of bytes are {@link Bytes}, lists and maps are copies.
@@ -25,7 +70,9 @@ public final class Values {
      * @throws IllegalArgumentException for something that is no value
      */
     public static @Nullable Object of(@Nullable Object given) {
-        return of(given, 0);
+        boolean plain =
+                given instanceof String || (given instanceof Long whole && whole.intValue() == whole.longValue());
+        return plain ? given : of(given, 0);
     }
 
     private static @Nullable Object of(@Nullable Object given, int depth) {
@@ -106,6 +153,11 @@ public final class Values {
 
     /** Writes a value; what {@link #of} returns. */
     public static void write(ByteWriter out, @Nullable Object value) {
+        if (value instanceof Long whole && Math.abs(whole) <= Integer.MAX_VALUE) {
+            out.u8(125);
+            out.varInt(whole);
+            return;
+        }
         switch (value) {
             case null -> out.u8(126);
             case Undefined undefined -> out.u8(127);
@@ -113,11 +165,6 @@ public final class Values {
             case String text -> {
                 out.u8(119);
                 out.string(text);
-            }
-            case Long whole
-            when Math.abs(whole) <= Integer.MAX_VALUE -> {
-                out.u8(125);
-                out.varInt(whole);
             }
             case Long whole -> write(out, whole.doubleValue());
             case Double number -> write(out, number.doubleValue());
@@ -168,6 +215,7 @@ public final class Values {
             throw new MalformedUpdate("a value with more than " + DEPTH_MAX + " levels");
         }
         int tag = in.u8();
+        in.weigh(tag == 118 ? MAP_WEIGHT : WEIGHT);
         return switch (tag) {
             case 127 -> Undefined.VALUE;
             case 126 -> null;
@@ -191,7 +239,7 @@ public final class Values {
             }
             case 117 -> {
                 int size = in.count();
-                List<@Nullable Object> list = new ArrayList<>(size);
+                List<@Nullable Object> list = new ArrayList<>(Math.min(size, RESERVED_MAX));
                 for (int i = 0; i < size; i++) {
                     list.add(read(in, depth + 1));
                 }

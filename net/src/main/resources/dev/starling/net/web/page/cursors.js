@@ -6,6 +6,7 @@ const BIRDS = ['Starling', 'Robin', 'Wren', 'Finch', 'Swift', 'Heron', 'Lark', '
 export const COLOURS = ['#0b7285', '#c2255c', '#5f3dc4', '#2b8a3e', '#c4510a', '#1864ab', '#9c36b5', '#7a5b00', '#c92a2a', '#087f5b']
 const FOLLOW_MS = 45
 const SAID_MS = 6000
+const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
 const STYLE = `
 :host { all: initial; position: fixed; inset: 0; overflow: hidden; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
@@ -29,9 +30,9 @@ const remembered = {
   set name(value) { try { localStorage.setItem('starling-name', value) } catch { /* the browser keeps nothing here */ } },
 }
 
-const short = (value, most) => (typeof value === 'string' ? value : '').slice(0, most)
+export const short = (value, most) => (typeof value === 'string' ? value : '').slice(0, most)
 export const nameOf = state => short(state?.user?.name, 40) || 'somebody'
-export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(state?.user?.color) ? state.user.color : '#52657a')
+export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(short(state?.user?.color, 8)) ? state.user.color : '#52657a')
 
 /** Where on the page something is: elements marked with data-cursors are the same on every screen, whatever its width. */
 const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
@@ -164,8 +165,10 @@ export function showCursors(room, { heard = true } = {}) {
 
   let line = null, fading = 0
   const end = () => {
-    line?.remove()
+    // Taking it away takes the focus away, which calls this again.
+    const ended = line
     line = null
+    ended?.remove()
   }
   const ask = () => {
     clearTimeout(fading)
@@ -178,17 +181,18 @@ export function showCursors(room, { heard = true } = {}) {
     line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
     line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
     line.addEventListener('input', () => room.show({ chat: line.value }))
-    line.addEventListener('blur', end)
+    line.addEventListener('blur', () => {
+      if (line) room.show({ chat: undefined })
+      end()
+    })
     line.addEventListener('keydown', event => {
       event.stopPropagation()
       if (event.key === 'Escape') {
         room.show({ chat: undefined })
         end()
       } else if (event.key === 'Enter' && !event.isComposing) {
-        if (line.value.trim()) {
-          room.say(line.value.trim())
-          fading = setTimeout(() => room.show({ chat: undefined }), SAID_MS)
-        }
+        if (line.value.trim()) room.say(line.value.trim())
+        fading = setTimeout(() => room.show({ chat: undefined }), line.value.trim() ? SAID_MS : 0)
         end()
       }
     })
@@ -208,13 +212,17 @@ export function showCursors(room, { heard = true } = {}) {
     const corner = document.createElement('div')
     corner.className = 'heard'
     shadow.append(corner)
-    const since = Date.now()
+    // What comes with the first greeting was said before we came; others' clocks do not tell.
+    let synced = false
+    room.addEventListener('synced', () => { synced = true })
     setTimeout(async () => {
       const doc = await room.document()
       doc.getArray('chat').observe(change => {
-        for (const { from, text, at } of change.changes.delta.flatMap(step => step.insert ?? [])) {
-          const seen = [...room.people.values()].some(state => nameOf(state) === from)
-          if (typeof text !== 'string' || at < since || seen) continue
+        for (const said of synced ? change.changes.delta.flatMap(step => step.insert ?? []).slice(-HEARD_MAX) : []) {
+          const { from, text } = said ?? {}
+          const seen = [...room.people.values()].some(state => !state.terminal && nameOf(state) === from)
+          if (typeof text !== 'string' || seen) continue
+          if (corner.children.length >= HEARD_MAX) corner.firstChild.remove()
           const box = document.createElement('div')
           const who = document.createElement('b')
           who.textContent = short(from, 40)

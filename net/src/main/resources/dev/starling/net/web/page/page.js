@@ -1,5 +1,5 @@
 // The page of a room: a drawing board, a text and a chat in one document, with everybody's cursors above.
-import { COLOURS, colourOf, enter, nameOf, rename, showCursors } from './cursors.js'
+import { COLOURS, colourOf, enter, nameOf, rename, short, showCursors } from './cursors.js'
 
 const $ = id => document.getElementById(id)
 const name = decodeURIComponent(location.pathname.slice(1)) || 'lobby'
@@ -181,8 +181,8 @@ const saidNow = () => {
   const all = chat.toArray().filter(line => typeof line?.text === 'string').slice(-LINES_SHOWN)
   lines.replaceChildren(...all.map(line => {
     const item = document.createElement('li'), who = document.createElement('b'), when = document.createElement('time')
-    who.textContent = String(line.from ?? 'somebody').slice(0, 64)
-    const at = new Date(Number(line.at))
+    who.textContent = short(line.from, 64) || 'somebody'
+    const at = new Date(typeof line.at === 'number' ? line.at : NaN)
     when.textContent = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
     item.append(when, who, line.text.slice(0, 4000))
     return item

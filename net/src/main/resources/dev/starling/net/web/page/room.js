@@ -4,6 +4,10 @@ const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
 const RENEWAL_MS = 15000
 const QUIET_MS = 4000
 const GLIMPSE_MS = 40
+const TAKEN_AT_ONCE = 3
+// After so long without a word of somebody at a new peer he is gone: peers say who is with them every two seconds.
+const UNSEEN_MS = 6000
+const LATEST_MAX = 32, LINES_LOOKED_AT = 200
 const text = new TextEncoder()
 const plain = new TextDecoder()
 
@@ -68,6 +72,9 @@ export class Room extends EventTarget {
   #glimpse = null
   #glimpseMs = 0
   #glimpseTimer = 0
+  #taken = 0
+  /** Those of whom nothing was heard since a connection was lost, and when that was. */
+  #unseen = new Map()
   #doc = null
 
   /**
@@ -102,12 +109,14 @@ export class Room extends EventTarget {
     this.#heardMs = performance.now()
     socket.onopen = () => {
       this.connected = true
+      this.#taken = 0
       this.#send(new Writer().uint(GLIMPSE))
       this.#showAgain()
       this.#greet()
       this.#tell('status')
     }
     socket.onmessage = event => {
+      if (socket !== this.#socket) return
       this.#failures = 0
       this.#heardMs = performance.now()
       this.#heard(new Reader(new Uint8Array(event.data)))
@@ -120,6 +129,9 @@ export class Room extends EventTarget {
     this.#socket = null
     this.connected = false
     if (this.#over) return
+    for (const client of this.people.keys()) {
+      if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
+    }
     if (code >= 4400 && code < 4500) {
       this.#tell('refused', reason)
       return
@@ -140,6 +152,12 @@ export class Room extends EventTarget {
       this.#lost(dead, 1006, '')
     } else if (this.connected && quiet > QUIET_MS) {
       this.#send(new Writer().uint(QUERY))
+    }
+    for (const [client, sinceMs] of this.#unseen) {
+      if (performance.now() - sinceMs < UNSEEN_MS) continue
+      // Who has left meanwhile is told of by nobody.
+      for (const all of [this.#unseen, this.#clocks, this.people]) all.delete(client)
+      this.#tell('people')
     }
     if (this.connected && Date.now() - this.#shownMs > RENEWAL_MS) this.#showAgain()
   }
@@ -201,6 +219,7 @@ export class Room extends EventTarget {
         }
         continue
       }
+      this.#unseen.delete(client)
       const known = this.#clocks.get(client) ?? 0
       if (clock > known || (clock === known && state === null)) {
         this.#clocks.set(client, clock)
@@ -228,8 +247,8 @@ export class Room extends EventTarget {
   }
 
   #glimpsed(message) {
-    // An empty one in return: the next may come. Whoever is slow thus gets the latest and no queue.
-    this.#send(new Writer().uint(GLIMPSE))
+    // An empty one in return: more may come. Whoever is slow thus gets the latest and no queue.
+    if (++this.#taken % TAKEN_AT_ONCE === 0) this.#send(new Writer().uint(GLIMPSE))
     for (let left = message.uint(); left > 0; left--) {
       const client = message.uint(), bytes = message.block()
       if (client !== this.id) this.#tell('glimpse', { client, bytes })
@@ -291,6 +310,12 @@ export class Room extends EventTarget {
   async say(line) {
     const doc = await this.document()
     const id = [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, '0')).join('')
-    doc.getArray('chat').push([{ id, from: this.#shown.user?.name ?? 'somebody', text: line, at: Date.now() }])
+    // What nobody has answered yet: others read this line after those.
+    const chat = doc.getArray('chat'), latest = new Set()
+    for (const said of chat.slice(Math.max(0, chat.length - LINES_LOOKED_AT))) {
+      if (Array.isArray(said?.after)) said.after.forEach(before => latest.delete(before))
+      if (typeof said?.id === 'string') latest.add(said.id)
+    }
+    chat.push([{ id, after: [...latest].slice(-LATEST_MAX), from: this.#shown.user?.name ?? 'somebody', text: line, at: Date.now() }])
   }
 }

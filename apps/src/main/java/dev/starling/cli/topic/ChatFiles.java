@@ -1,0 +1,240 @@
+package dev.starling.cli.topic;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.PageHost;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.topic.ChatRoom.Offer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.transfer.Getting;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.Offered;
+import dev.starling.transfer.Sending;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.Transfers;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Files in a chat, as {@code starling send} gives them: the code is said in the room. Unless a mailbox server is named, whoever gives is his
+ * own, so that nobody outside the room is needed.
+ */
+final class ChatFiles implements AutoCloseable {
+    private static final int RECEIVERS_MAX = 1_000;
+    private static final int GIVEN_MAX = 100;
+    /** Nobody has to spell it. */
+    private static final int WORDS = 6;
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /**
+     * How files are given and taken.
+     *
+     * @param into the folder for what is taken
+     * @param patience how long whoever gives may take to answer
+     */
+    record Settings(Optional<URI> server, Path into, Duration patience) {}
+
+    private final Shell shell;
+    private final Console console;
+    private final HostSession session;
+    private final ProtocolHost host;
+    private final Settings settings;
+    private final List<Offer> offers = new CopyOnWriteArrayList<>();
+    private final List<Sending> giving = new ArrayList<>();
+    private final List<Pending<Boolean>> taking = new ArrayList<>();
+    private @Nullable Door door;
+    private volatile boolean closed;
+
+    ChatFiles(Shell shell, Console console, HostSession session, Settings settings) {
+        this.shell = shell;
+        this.console = console;
+        this.session = session;
+        this.settings = settings;
+        host = ProtocolHost.of(session.peer());
+    }
+
+    /** Empty for what is no address of a mailbox server. */
+    static Optional<URI> server(String url) {
+        try {
+            URI uri = URI.create(url);
+            boolean web = "ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme());
+            return web && uri.getHost() != null ? Optional.of(uri) : Optional.empty();
+        } catch (IllegalArgumentException none) {
+            return Optional.empty();
+        }
+    }
+
+    private static void meetAt(URI server, TransferOptions options) {
+        // Peers of a room reach each other without a stranger's relay.
+        options.server(server).relay(Optional.empty());
+    }
+
+    // ---- giving
+
+    /**
+     * Gives a file or a folder to whoever asks, for as long as we are here.
+     *
+     * @throws PeerException where it cannot be read
+     */
+    void give(Path path, ChatRoom room) {
+        if (giving.size() >= GIVEN_MAX) {
+            throw new CommandFailed(GIVEN_MAX + " are given already; begin the chat anew to give more");
+        }
+        FileDoor.Given given = shell.worlds().files().give(List.of(path));
+        given.leftOut().forEach(one -> console.note("left out: " + one));
+        Listing listing = given.contents().listing();
+        URI server = settings.server.orElseGet(this::ownServer);
+        Sending sending = Transfers.on(session.peer()).send(given.contents(), options -> {
+            meetAt(server, options.words(WORDS).receivers(RECEIVERS_MAX));
+        });
+        String code = session.await("the code", sending::code).text();
+        giving.add(sending);
+        String name = listing.name() + (listing.folder() ? "/" : "");
+        String what = name + " (" + ByteSize.text((double) listing.bytes()) + ")";
+        room.say(
+                "gives " + what + ": starling get " + code + " --relay-url " + server + " --transit-helper none",
+                Optional.of(new Offer(what, code, server.toString())));
+        console.note("others can get " + what + " as long as you are here");
+        host.apart("giving", () -> {
+            try {
+                sending.await();
+            } catch (PeerException over) {
+                if (!closed) {
+                    console.note(name + " is given no more: " + over.getMessage() + "; /send gives it again");
+                }
+            }
+        });
+    }
+
+    /** Reached from where this peer is reached. */
+    private URI ownServer() {
+        boolean here = session.peer().addresses().stream()
+                .allMatch(address ->
+                        address.endpoint().map(at -> at.ip().isLoopback()).orElse(false));
+        String at = here ? "127.0.0.1" : PageHost.EVERYWHERE;
+        if (door == null) {
+            door = shell.worlds().door(Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, ""), at, 0);
+        }
+        return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + door.port() + "/v1");
+    }
+
+    boolean isGiving() {
+        return !giving.isEmpty();
+    }
+
+    // ---- taking
+
+    /** Somebody gives something; returns the number by which it is asked for. */
+    int offered(Offer offer) {
+        offers.add(offer);
+        return offers.size();
+    }
+
+    /** Begins to take what was offered, by its number; without one the last. */
+    void take(String number) {
+        int wanted = number.isEmpty() ? offers.size() : number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0;
+        if (wanted < 1 || wanted > offers.size()) {
+            throw new CommandFailed(
+                    offers.isEmpty()
+                            ? "nobody has given a file here"
+                            : "/get takes a number from 1 to " + offers.size() + ", not \"" + number + "\"");
+        }
+        Offer offer = offers.get(wanted - 1);
+        URI server = server(offer.server())
+                .filter(any -> Code.isValid(offer.code()))
+                .orElseThrow(() -> new CommandFailed(
+                        "the code or the server of " + TerminalText.inline(offer.name()) + " is none"));
+        Getting getting = Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options));
+        Pending<Boolean> done = host.pending();
+        taking.add(done);
+        host.apart("getting", () -> {
+            boolean saved = false;
+            try (getting) {
+                save(getting, offered(getting, server));
+                saved = true;
+            } catch (PeerException | CommandFailed e) {
+                console.note(TerminalText.inline(offer.name() + " was not saved: " + e.getMessage()));
+            } finally {
+                done.complete(saved);
+            }
+        });
+    }
+
+    private Offered.Files offered(Getting getting, URI server) {
+        Pending<Offered> offered = host.pending();
+        host.apart("waiting for who gives", () -> {
+            try {
+                offered.complete(getting.offered());
+            } catch (PeerException why) {
+                offered.fail(why);
+            }
+        });
+        Offered answer = offered.await(settings.patience)
+                .orElseThrow(() -> new CommandFailed("who gives it has not answered at " + server + " within "
+                        + Durations.text(settings.patience) + "; ask him to send it again"));
+        if (answer instanceof Offered.Files files) {
+            return files;
+        }
+        throw new CommandFailed("it is a text, not a file");
+    }
+
+    private void save(Getting getting, Offered.Files files) {
+        FileDoor.Place named = shell.worlds().files().place(settings.into, files.name());
+        FileDoor.Place to = named.exists() ? named.beside() : named;
+        String size = ByteSize.text((double) files.bytes());
+        if (to.store().free().orElse(Long.MAX_VALUE) < files.bytes()) {
+            getting.refuse("not enough room");
+            throw new CommandFailed("there is no room for " + size + " at " + to.target());
+        }
+        console.note("getting " + TerminalText.inline(files.name()) + ", " + size);
+        String where = getting.take(to.store());
+        console.result(
+                () -> JsonLine.event("received").with("path", where).with("bytes", files.bytes()),
+                () -> "saved: " + TerminalText.inline(where));
+    }
+
+    boolean hasTaken() {
+        return !taking.isEmpty();
+    }
+
+    /** Waits for what is on its way; returns how many were not saved. */
+    int awaitTaken() {
+        int failed = 0;
+        for (Pending<Boolean> done : taking) {
+            Optional<Boolean> saved = Optional.empty();
+            while (saved.isEmpty()) {
+                saved = session.await("files", () -> done.await(LOOK));
+            }
+            failed += saved.get() ? 0 : 1;
+        }
+        return failed;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        giving.forEach(Sending::close);
+        if (door != null) {
+            door.close();
+        }
+    }
+}

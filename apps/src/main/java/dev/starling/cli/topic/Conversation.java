@@ -1,0 +1,123 @@
+package dev.starling.cli.topic;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.GivenPath;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.peer.PeerException;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.TypeConversionException;
+
+/** A chat as its person has it: what is printed, and what becomes of a line. */
+final class Conversation {
+    static final String COMMANDS =
+            "/who is here, /send PATH gives files, /get NUMBER takes them, // begins a line with /";
+
+    private static final int HISTORY_SHOWN = 50;
+    private static final int NAME_CHARS_MAX = 64;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("dd MMM HH:mm", Locale.ROOT);
+
+    private final Shell shell;
+    private final Console console;
+    private final String name;
+    private final ChatRoom room;
+    private final ChatFiles files;
+    /** Whether lines that begin with a slash are commands. What a program writes may have strangers' words in it. */
+    private final boolean commands;
+
+    private boolean begun;
+    private long said;
+    private int failed;
+
+    Conversation(Shell shell, Console console, String name, ChatRoom room, ChatFiles files, boolean commands) {
+        this.shell = shell;
+        this.console = console;
+        this.name = name;
+        this.room = room;
+        this.files = files;
+        this.commands = commands;
+    }
+
+    /** Prints what is new, from any thread. Of what was said before people see the end. */
+    synchronized void print() {
+        List<ChatRoom.Line> lines = room.read();
+        int from = begun || console.json() ? 0 : Math.max(0, lines.size() - HISTORY_SHOWN);
+        begun = true;
+        if (from > 0) {
+            console.note(from + " older messages are not shown; --json shows all");
+        }
+        lines.subList(from, lines.size()).forEach(this::print);
+    }
+
+    private void print(ChatRoom.Line line) {
+        Optional<Integer> file = line.offer().map(files::offered);
+        String text = commands && file.isPresent()
+                ? "gives " + line.offer().orElseThrow().name() + ": /get " + file.get()
+                : line.text();
+        String from = line.from().substring(0, Math.min(line.from().length(), NAME_CHARS_MAX));
+        console.result(
+                () -> {
+                    JsonLine json = JsonLine.event("message")
+                            .with("room", name)
+                            .with("from", line.from())
+                            .with("text", line.text())
+                            .with("at", line.at().toString());
+                    file.ifPresent(number -> json.with("file", number));
+                    return json;
+                },
+                () -> console.paint().faint(TIME.format(line.at().atZone(ZoneId.systemDefault()))) + "  "
+                        + console.paint().strong(TerminalText.inline(from)) + "  " + TerminalText.inline(text));
+    }
+
+    /** A line of stdin. */
+    void typed(String line) {
+        if (commands && line.startsWith("/") && !line.startsWith("//")) {
+            String[] words = line.strip().split("\\s+", 2);
+            try {
+                command(words[0], words.length > 1 ? words[1] : "");
+            } catch (CommandFailed | PeerException | TypeConversionException e) {
+                failed++;
+                console.note(String.valueOf(e.getMessage()));
+            }
+        } else if (!line.isBlank()) {
+            room.say(commands && line.startsWith("//") ? line.substring(1) : line, Optional.empty());
+            said++;
+        }
+    }
+
+    private void command(String command, String argument) {
+        switch (command) {
+            case "/who" -> {
+                List<String> people = room.people();
+                console.result(
+                        () -> JsonLine.event("people").with("room", name).with("names", people),
+                        () -> "here: " + TerminalText.inline(String.join(", ", people)));
+            }
+            case "/send" -> {
+                if (argument.isEmpty()) {
+                    throw new CommandFailed("what? Say a file or a folder: /send PATH");
+                }
+                files.give(new GivenPath(shell).convert(argument), room);
+            }
+            case "/get" -> files.take(argument);
+            case "/help" -> console.note(COMMANDS);
+            default -> throw new CommandFailed("there is no " + command + ", and nothing was said: " + COMMANDS);
+        }
+    }
+
+    /** Lines that others are to get. */
+    long said() {
+        return said;
+    }
+
+    /** Commands that came to nothing. */
+    int failed() {
+        return failed;
+    }
+}

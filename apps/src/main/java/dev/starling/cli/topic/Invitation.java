@@ -1,0 +1,29 @@
+package dev.starling.cli.topic;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+
+/** How another peer comes into a room. */
+final class Invitation {
+    private Invitation() {}
+
+    /** One that other machines reach, where there is such. */
+    static Multiaddr address(Peer peer) {
+        return peer.addresses().stream()
+                .filter(address -> !isHere(address))
+                .findFirst()
+                .orElseGet(() -> peer.addresses().getFirst());
+    }
+
+    private static boolean isHere(Multiaddr address) {
+        return address.endpoint().map(at -> at.ip().isLoopback()).orElse(false);
+    }
+
+    /** With the command to be typed. */
+    static String of(String command, String room, Peer peer) {
+        Multiaddr address = address(peer);
+        String word = room.matches("[\\w.][\\w./-]*") ? room : "'" + room.replace("'", "'\\''") + "'";
+        return (isHere(address) ? "a peer on this machine (for other machines say --mdns or --listen)" : "another peer")
+                + " joins by  starling " + command + " " + word + " --bootstrap " + address;
+    }
+}

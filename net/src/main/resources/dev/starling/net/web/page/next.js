@@ -1,0 +1,24 @@
+// Lets a provider of y-websocket go on with the next peer of its room when one is gone:
+//   import { findNext } from 'http://HOST:PORT/-/next.js'
+//   findNext(provider)
+
+const DOORS = 65, DOORS_MAX = 32
+
+export function findNext(provider) {
+  let doors = [provider.serverUrl]
+  provider.messageHandlers[DOORS] = (_answer, message) => {
+    const uint = () => {
+      const low = message.arr[message.pos++]
+      return low < 128 ? low : low - 128 + 128 * uint()
+    }
+    const told = Array.from({ length: uint() }, () => {
+      const length = uint()
+      return new TextDecoder().decode(message.arr.subarray(message.pos, (message.pos += length))).replace(/^http/, 'ws')
+    })
+    doors = [...new Set([provider.serverUrl, ...told, ...doors])].slice(0, DOORS_MAX)
+  }
+  const ask = () => provider.wsconnected && provider.ws.send(new Uint8Array([DOORS]))
+  provider.on('status', ask)
+  provider.on('connection-close', () => { provider.serverUrl = doors[(doors.indexOf(provider.serverUrl) + 1) % doors.length] })
+  ask()
+}

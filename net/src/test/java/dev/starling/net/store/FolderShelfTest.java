@@ -1,0 +1,51 @@
+package dev.starling.net.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class FolderShelfTest {
+    private static final Bytes CHANGE = Bytes.utf8("a change");
+    private static final Bytes WHOLE = Bytes.utf8("everything, with the change");
+
+    private static FolderShelf open(FaultyFolder folder) {
+        FolderShelf shelf = new FolderShelf(folder, () -> {});
+        shelf.read(warning -> {});
+        return shelf;
+    }
+
+    @Test
+    void a_record_does_not_go_before_the_whole_is_there_that_takes_its_place() throws IOException {
+        boolean written = false;
+        for (int operations = 0; !written; operations++) {
+            FaultyFolder folder = new FaultyFolder(new SplittableRandom(operations));
+            FolderShelf shelf = open(folder);
+            shelf.add(CHANGE);
+            shelf.write();
+            shelf.whole(WHOLE);
+            shelf.remove(CHANGE);
+            folder.failAfter(operations);
+            try {
+                shelf.write();
+                written = true;
+            } catch (IOException crash) {
+                assertThat(folder.failed()).isTrue();
+            }
+            folder.powerFailure();
+            FolderShelf next = open(folder);
+            assertThat(next.whole().equals(WHOLE) || next.records().contains(CHANGE))
+                    .as("after %d operations", operations)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void who_asks_again_in_the_same_life_gets_the_whole_as_it_was_given_last() {
+        FolderShelf shelf = open(new FaultyFolder(new SplittableRandom(1)));
+        shelf.whole(WHOLE);
+        assertThat(shelf.whole()).isEqualTo(WHOLE);
+    }
+}

@@ -1,0 +1,204 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.Document;
+import dev.starling.document.Snapshot;
+import dev.starling.document.Updates;
+import dev.starling.document.wire.ByteReader;
+import dev.starling.document.wire.ByteWriter;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PublishOptions;
+import dev.starling.peer.StreamMessage;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * A document's changes as messages of a group of the Stream Relay Protocol. Caches bring them to who was away for hours; for what is older, or
+ * was lost, one member after another is asked. See docs/protocol/documents.md, section 5.
+ */
+final class GroupCarrier {
+    private static final int UPDATE = 0;
+    private static final int QUESTION = 1;
+    /** A question in return, which gets none. */
+    private static final int LAST_QUESTION = 2;
+
+    private static final int ANSWER = 3;
+
+    /** Longer answers are published: what goes to one member alone is lost with any of its datagrams. */
+    private static final int DIRECT_BYTES_MAX = 4 << 10;
+    /** What is written letter by letter leaves together. */
+    private static final Duration GATHER = Duration.ofMillis(100);
+
+    private static final Duration ANSWER_LIVES = Duration.ofMinutes(2);
+    private static final long ASK_NS = 30_000_000_000L;
+    private static final long PUBLISHED_ANSWER_NS = 5_000_000_000L;
+    private static final int EVENT_CHARS = 16;
+
+    private final OpenDocument document;
+    private final Cluster group;
+    private final ProtocolHost host;
+    private final Room room;
+    private final RandomGenerator random;
+    private final String event;
+    private final Bytes eventHash;
+    /** All that follows belongs to its handler. */
+    private final Inbox<Runnable> tasks;
+
+    private final List<Subscription> subscriptions;
+    private final Retry unanswered = new Retry(ASK_NS);
+    private final Retry gap = new Retry(ASK_NS);
+    private boolean answered;
+    private long nowNs;
+    private long askNs;
+    private long publishNs;
+
+    /** Guards itself. */
+    private final List<byte[]> gathered = new ArrayList<>();
+
+    GroupCarrier(OpenDocument document, Cluster group, ProtocolHost host, Room room, RandomGenerator random) {
+        this.document = document;
+        this.group = group;
+        this.host = host;
+        this.room = room;
+        this.random = random;
+        event = "document " + room.id().hex().substring(0, EVENT_CHARS);
+        eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).shared()));
+        tasks = host.inbox("group of " + room.name(), this::run, task -> 0, ended -> {});
+        subscriptions = List.of(
+                group.subscribe(event, message -> tasks.put(() -> received(message.payload(), Optional.empty()))),
+                group.onStream(this::streamed));
+    }
+
+    private void streamed(StreamMessage message) {
+        if (message.eventHash().equals(eventHash)) {
+            tasks.put(() -> received(message.payload(), Optional.of(message.from())));
+        }
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (MalformedUpdate wrong) {
+            host.count("documents-malformed");
+        } catch (PeerException notNow) {
+            host.count(
+                    notNow.code() == PeerException.Code.TOO_LARGE
+                            ? "documents-too-long-for-group"
+                            : "documents-not-compared");
+        }
+    }
+
+    /** A change of ours; from any thread. */
+    void changed(byte[] update) {
+        synchronized (gathered) {
+            gathered.add(update);
+            if (gathered.size() > 1) {
+                return;
+            }
+        }
+        host.home()
+                .execute(() -> host.home()
+                        .timer(() -> tasks.put(this::publishGathered))
+                        .at(host.home().nowNs() + GATHER.toNanos()));
+    }
+
+    private void publishGathered() {
+        List<byte[]> all;
+        synchronized (gathered) {
+            all = List.copyOf(gathered);
+            gathered.clear();
+        }
+        if (!all.isEmpty()) {
+            group.publish(PublishOptions.DEFAULT.event(event), sealed(UPDATE, Updates.merge(all)));
+        }
+    }
+
+    /** Every second; from any thread. */
+    void time(long now) {
+        tasks.put(() -> {
+            nowNs = now;
+            publishGathered();
+            List<Bytes> members = group.peers();
+            boolean again = unanswered.isDue(!answered && !members.isEmpty(), now);
+            boolean due = gap.isDue(document.with(Document::isWaiting), now) || again;
+            if (!members.isEmpty() && (due || now >= askNs)) {
+                askNs = now + ASK_NS;
+                ask(members.get(random.nextInt(members.size())), QUESTION);
+            }
+        });
+    }
+
+    /** Equal where two have the same, deletions included. */
+    private static byte[] mark(Document of) {
+        return Hashes.sha256(Snapshot.of(of).format1());
+    }
+
+    private void ask(Bytes member, int kind) {
+        ByteWriter question = new ByteWriter();
+        document.with(open -> {
+            question.block(mark(open));
+            question.block(open.stateVector());
+            return true;
+        });
+        answered = false;
+        group.stream(member, event, sealed(kind, question.toBytes()));
+    }
+
+    private void received(Bytes sealed, Optional<Bytes> from) {
+        byte[] opened = room.opened(sealed.shared()).orElse(null);
+        if (opened == null) {
+            host.count("documents-unreadable");
+            return;
+        }
+        ByteReader in = new ByteReader(opened);
+        int kind = in.u8();
+        byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
+        if (kind == UPDATE || kind == ANSWER) {
+            answered |= kind == ANSWER;
+            if (content.length > 0) {
+                document.took(content);
+            }
+        } else if (from.isPresent() && (kind == QUESTION || kind == LAST_QUESTION)) {
+            answer(from.get(), in.block(), in.block(), kind == QUESTION);
+        } else {
+            host.count("documents-unreadable");
+        }
+    }
+
+    private void answer(Bytes member, byte[] mark, byte[] vector, boolean asksBack) {
+        byte[] lacking = document.with(open -> Arrays.equals(mark(open), mark) ? new byte[0] : open.difference(vector));
+        if (lacking.length > 0 && asksBack) {
+            ask(member, LAST_QUESTION);
+        }
+        if (lacking.length <= DIRECT_BYTES_MAX) {
+            group.stream(member, event, sealed(ANSWER, lacking));
+        } else if (nowNs >= publishNs) {
+            publishNs = nowNs + PUBLISHED_ANSWER_NS;
+            group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(ANSWER, lacking));
+        }
+    }
+
+    private byte[] sealed(int kind, byte[] content) {
+        ByteWriter out = new ByteWriter(1 + content.length);
+        out.u8(kind);
+        out.raw(content);
+        return room.sealed(out.toBytes(), random);
+    }
+
+    /** What was written last leaves; the group stays joined. */
+    void close() {
+        subscriptions.forEach(Subscription::close);
+        tasks.close();
+        run(this::publishGathered);
+    }
+}
