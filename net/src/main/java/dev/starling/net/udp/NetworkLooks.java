@@ -61,6 +61,7 @@ final class NetworkLooks {
 
     private void run() {
         long nextNs = System.nanoTime();
+        List<LocalNetwork> last = List.of();
         try {
             while (true) {
                 boolean all = System.nanoTime() - nextNs >= 0;
@@ -69,8 +70,12 @@ final class NetworkLooks {
                     nextNs = System.nanoTime() + networks.scanNs();
                 }
                 if (!due.isEmpty()) {
+                    // Watchers keep what they are told: while nothing changes, all of them keep one list.
                     List<LocalNetwork> now = networks.now();
-                    due.forEach(watcher -> tell(watcher, now));
+                    last = now.equals(last) ? last : List.copyOf(now);
+                    for (Watcher watcher : due) {
+                        tell(watcher, last);
+                    }
                 }
                 synchronized (ALL) {
                     if (watchers.isEmpty()) {

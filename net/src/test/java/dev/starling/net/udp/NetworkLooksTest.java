@@ -3,7 +3,9 @@ package dev.starling.net.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.link.DatagramDriver.Watch;
+import dev.starling.peer.link.LocalNetwork;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +54,17 @@ class NetworkLooksTest {
         Watch again = watch(networks, first);
         isTold(first);
         again.close();
+    }
+
+    @Test
+    void while_nothing_changes_each_look_tells_the_same_list() throws InterruptedException {
+        Networks loopback = new Networks(one -> one.getName().startsWith("lo"), true, true, SOON_NS);
+        BlockingQueue<List<LocalNetwork>> told = new LinkedBlockingQueue<>();
+        try (Watch _ = loopback.watch(told::add)) {
+            List<LocalNetwork> first = told.poll(20, TimeUnit.SECONDS);
+            assertThat(first).isNotEmpty();
+            assertThat(told.poll(20, TimeUnit.SECONDS)).isSameAs(first);
+        }
     }
 
     @Test
