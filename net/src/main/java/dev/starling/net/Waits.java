@@ -15,6 +15,13 @@ final class Waits {
     /** From here on nobody will see the end of a timeout: 292 years are the most that nanoseconds can say. */
     private static final long FOR_EVER_NS = Duration.ofDays(365).toNanos();
 
+    /** More waits than anybody needs to tidy up. */
+    private static final int IN_VAIN_MAX = 1_000;
+
+    /** How often a thread that was told to end has waited since. */
+    @SuppressWarnings("ThreadLocalUsage") // of this world alone
+    private final ThreadLocal<int[]> inVain = ThreadLocal.withInitial(() -> new int[1]);
+
     private final BooleanSupplier wouldNeverEnd;
     private final Set<Point> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
@@ -35,6 +42,13 @@ final class Waits {
 
     boolean isClosed() {
         return closed;
+    }
+
+    /** Each wait in a closed world ends at once: a handler that takes this for a timeout and waits again would keep a processor for ever. */
+    private void endWhoGoesOn() {
+        if (closed && Thread.currentThread().isInterrupted() && ++inVain.get()[0] > IN_VAIN_MAX) {
+            throw new PeerException(PeerException.Code.CLOSED, "the world is closed");
+        }
     }
 
     /** Nanoseconds of a duration, the longest possible where it is longer. */
@@ -69,6 +83,7 @@ final class Waits {
                     }
                     long leftNs = timeoutNs - (System.nanoTime() - beganNs);
                     if (closed || leftNs <= 0) {
+                        endWhoGoesOn();
                         return false;
                     }
                     if (wouldNeverEnd.getAsBoolean()) {

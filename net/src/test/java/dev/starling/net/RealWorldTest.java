@@ -141,6 +141,23 @@ class RealWorldTest {
     }
 
     @Test
+    void closing_the_world_ends_a_handler_that_waits_again_and_again() throws InterruptedException {
+        BlockingQueue<Thread> begun = new LinkedBlockingQueue<>();
+        Pending<Boolean> never = world.pending();
+        world.spawn("patient", () -> {
+            begun.add(Thread.currentThread());
+            while (!never.isDone()) {
+                never.await(Duration.ofDays(1));
+            }
+        });
+        Thread handler = begun.take();
+        world.close();
+        boolean ended = handler.join(Duration.ofSeconds(20));
+        never.complete(true);
+        assertThat(ended).isTrue();
+    }
+
+    @Test
     void closing_the_world_ends_sleepers_and_waiters() throws InterruptedException {
         BlockingQueue<String> ended = new LinkedBlockingQueue<>();
         Thread sleeper = Thread.ofPlatform().start(() -> {
