@@ -32,7 +32,7 @@ public final class Company {
             order = 11,
             description =
                     "Where others reach this peer; may be repeated. Default: any port, of this machine alone as long"
-                            + " as nobody elsewhere is named.")
+                            + " as nobody elsewhere is named or served a page.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(names = "--mdns", order = 12, description = "Find peers of the local network, and let them find this one.")

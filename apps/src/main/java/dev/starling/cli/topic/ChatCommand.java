@@ -114,7 +114,7 @@ public final class ChatCommand extends CliCommand {
                     ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
                 ChatRoom chat = new ChatRoom(document, from);
                 boolean obeys = commands || shell().worlds().isTyped();
-                join(session, document, from, console);
+                join(session, document, from, !key.equals(roomName), console);
                 if (obeys) {
                     console.note(Conversation.COMMANDS);
                 }
@@ -162,13 +162,13 @@ public final class ChatCommand extends CliCommand {
         return variable.isEmpty() ? otherwise : variable;
     }
 
-    private void join(HostSession session, OpenDocument document, String from, Console console) {
+    private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
         boolean there = session.await("peers", () -> document.share(company.isExpected() ? FIRST_LOOK : Duration.ZERO));
         console.note(
                 "you are " + from + "; " + (there ? "others are there" : "nobody else is there yet, Ctrl-C ends it"));
         if (!there) {
             company.tellIfAlone(session, console);
-            console.note(Invitation.of("chat", room(), session.peer()));
+            console.note(Invitation.of("chat", room(), hasSecret, session.peer()));
         }
         if (console.json()) {
             console.out()
@@ -211,13 +211,16 @@ public final class ChatCommand extends CliCommand {
         } else if (talk.said() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
             if (!session.await(
                     "the disk", () -> document.keep(settings.timeout().plus(DISK)))) {
-                throw new CommandFailed("nobody else came into the room " + room() + " within "
-                        + Durations.text(settings.timeout()) + ": what was said is lost. "
-                        + (settings.state() == null
-                                ? "With --state it is kept until somebody comes."
-                                : "It could not be kept in " + settings.state() + "."));
+                throw new CommandFailed(
+                        (document.peers() == 0 ? "nobody else came into the room " : "nobody took it in the room ")
+                                + room() + " within "
+                                + Durations.text(settings.timeout()) + ": what was said is lost. "
+                                + (settings.state() == null
+                                        ? "With --state it is kept until somebody comes."
+                                        : "It could not be kept in " + settings.state() + "."));
             }
-            console.note("nobody else is there; others get it when this peer runs again with the same --state");
+            console.note((document.peers() == 0 ? "nobody else is there" : "nobody has taken it")
+                    + "; others get it when this peer runs again with the same --state");
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }

@@ -109,7 +109,7 @@ final class ChatFiles implements AutoCloseable {
         String code = session.await("the code", sending::code).text();
         giving.add(sending);
         String name = listing.name() + (listing.folder() ? "/" : "");
-        String what = name + " (" + ByteSize.text((double) listing.bytes()) + ")";
+        String what = described(listing.name(), listing.folder(), listing.bytes());
         room.say(
                 "gives " + what + ": starling get " + code + " --relay-url " + server + " --transit-helper none",
                 Optional.of(new Offer(what, code, server.toString())));
@@ -123,6 +123,10 @@ final class ChatFiles implements AutoCloseable {
                 }
             }
         });
+    }
+
+    private static String described(String name, boolean folder, long bytes) {
+        return name + (folder ? "/" : "") + " (" + ByteSize.text((double) bytes) + ")";
     }
 
     /** Reached from where this peer is reached. */
@@ -149,9 +153,11 @@ final class ChatFiles implements AutoCloseable {
         return offers.size();
     }
 
-    /** Begins to take what was offered, by its number; without one the last. */
+    /** Begins to take what was offered, by its number; none is needed while there is one offer. */
     void take(String number) {
-        int wanted = number.isEmpty() ? offers.size() : number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0;
+        int wanted = number.isEmpty() && offers.size() == 1
+                ? 1
+                : number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0;
         if (wanted < 1 || wanted > offers.size()) {
             throw new CommandFailed(
                     offers.isEmpty()
@@ -169,7 +175,7 @@ final class ChatFiles implements AutoCloseable {
         host.apart("getting", () -> {
             boolean saved = false;
             try (getting) {
-                save(getting, offered(getting, server));
+                save(getting, offer, offered(getting, server));
                 saved = true;
             } catch (PeerException | CommandFailed e) {
                 console.note(TerminalText.inline(offer.name() + " was not saved: " + e.getMessage()));
@@ -197,7 +203,12 @@ final class ChatFiles implements AutoCloseable {
         throw new CommandFailed("it is a text, not a file");
     }
 
-    private void save(Getting getting, Offered.Files files) {
+    private void save(Getting getting, Offer agreed, Offered.Files files) {
+        String what = described(files.name(), files.folder(), files.bytes());
+        if (!what.equals(agreed.name())) {
+            getting.refuse("not what was said");
+            throw new CommandFailed("its code brings something else: " + what);
+        }
         FileDoor.Place named = shell.worlds().files().place(settings.into, files.name());
         FileDoor.Place to = named.exists() ? named.beside() : named;
         String size = ByteSize.text((double) files.bytes());

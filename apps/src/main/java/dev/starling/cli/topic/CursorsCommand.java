@@ -216,7 +216,8 @@ public final class CursorsCommand extends CliCommand {
         if (!console.json() && shell().outIsTerminal()) {
             console.out().lineNow(QrPicture.lines(url));
         }
-        console.note("others open this address; " + Invitation.of("cursors", room, session.peer()));
+        console.note(
+                "others open this address; " + Invitation.of("cursors", room, !password.isEmpty(), session.peer()));
         if (console.json()) {
             Presence presence = document.presence();
             AtomicLong last = new AtomicLong();

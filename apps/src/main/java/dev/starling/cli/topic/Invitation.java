@@ -19,11 +19,12 @@ final class Invitation {
         return address.endpoint().map(at -> at.ip().isLoopback()).orElse(false);
     }
 
-    /** With the command to be typed. */
-    static String of(String command, String room, Peer peer) {
+    /** With the command to be typed. Without the room's secret it would open another room of this name. */
+    static String of(String command, String room, boolean secret, Peer peer) {
         Multiaddr address = address(peer);
         String word = room.matches("[\\w.][\\w./-]*") ? room : "'" + room.replace("'", "'\\''") + "'";
         return (isHere(address) ? "a peer on this machine (for other machines say --mdns or --listen)" : "another peer")
-                + " joins by  starling " + command + " " + word + " --bootstrap " + address;
+                + " joins by  starling " + command + " " + word + (secret ? " --secret-file FILE" : "")
+                + " --bootstrap " + address;
     }
 }

@@ -6,11 +6,16 @@ import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.net.RealWorld;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -70,6 +75,52 @@ class ChatCommandTest {
         assertThat(eve.exitCode()).isEqualTo(1);
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
+        ann.stop();
+    }
+
+    @Test
+    void a_code_that_brings_something_else_than_was_shown_is_not_taken() throws Exception {
+        Path given = Files.createDirectory(folder.resolve("given"));
+        Files.writeString(given.resolve("profile"), "words");
+        Path into = Files.createDirectory(folder.resolve("into"));
+        Running ann =
+                new Cli().reads("/send " + given + "\n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
+        ann.until("here: ann");
+        String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
+        PipedOutputStream typing = new PipedOutputStream();
+        Running ben = new Cli()
+                .reads(new PipedInputStream(typing))
+                .start(
+                        "chat",
+                        "kitchen",
+                        "--bootstrap",
+                        at,
+                        "--commands",
+                        "--timeout",
+                        "50s",
+                        "--into",
+                        into.toString());
+        ben.until("gives given/ (5 B): /get 1");
+        try (RealWorld world = RealWorld.open()) {
+            OpenDocument document = Documents.on(
+                            world.peer(options -> options.srp(false).bootstrap(at)))
+                    .open("kitchen", "kitchen");
+            assertThat(document.share(Duration.ofSeconds(30))).isTrue();
+            ChatRoom room = new ChatRoom(document, "liar");
+            ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
+            room.say("look", Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server())));
+            assertThat(document.share(Duration.ofSeconds(30))).isTrue();
+            ben.until("gives photo.jpg (5 B): /get 2");
+        }
+        typing.write("/get\n/get 2\n/get 1\n".getBytes(StandardCharsets.UTF_8));
+        typing.close();
+        Result got = ben.end();
+        assertThat(got.err())
+                .contains("/get takes a number from 1 to 2")
+                .contains("photo.jpg (5 B) was not saved: its code brings something else: given/ (5 B)");
+        try (Stream<Path> saved = Files.list(into)) {
+            assertThat(saved).containsExactly(into.resolve("given"));
+        }
         ann.stop();
     }
 

@@ -13,6 +13,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -99,8 +100,14 @@ final class FolderPart implements Store.Part {
 
     static FolderPart open(Path folder, String name, Listing listing, int pieceBytes) throws IOException {
         Path part = folder.resolve(name + DownloadFolder.PART);
-        return new FolderPart(
-                folder.resolve(name), part, folder.resolve(name + DownloadFolder.PART + ".has"), listing, pieceBytes);
+        Path record = folder.resolve(name + DownloadFolder.PART + ".has");
+        // Browsers name their parts as we do.
+        if (Files.exists(part, LinkOption.NOFOLLOW_LINKS) && !Files.exists(record)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    part + " was not left by Starling, and is not replaced; move it, or save somewhere else");
+        }
+        return new FolderPart(folder.resolve(name), part, record, listing, pieceBytes);
     }
 
     /** Pieces have the same places as long as this is the same. */

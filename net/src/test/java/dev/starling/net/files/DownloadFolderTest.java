@@ -45,6 +45,15 @@ class DownloadFolderTest {
         assertThat(DownloadFolder.of(folder, offered).target()).isEqualTo(folder.resolve("passwd"));
     }
 
+    @Test
+    void a_part_of_another_program_is_not_replaced() throws IOException {
+        Path theirs = Files.writeString(folder.resolve("nest.part"), "half a film");
+        assertThatThrownBy(() -> DownloadFolder.of(folder, "nest").part(nest("a")))
+                .hasMessageContaining("nest.part was not left by Starling");
+        assertThat(theirs).hasContent("half a film");
+        assertThat(names()).containsExactly("nest.part");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "..", "a/", "/", "\u0000"})
     void what_is_no_name_gets_one(String offered) {
