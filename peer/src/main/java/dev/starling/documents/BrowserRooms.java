@@ -42,9 +42,12 @@ public final class BrowserRooms implements AutoCloseable {
         long idleFromNs;
         /** What browsers have added to its weight; under the document's lock. */
         long written;
+        /** The sum in which that counts. */
+        final AtomicLong account;
 
-        Held(OpenDocument document) {
+        Held(OpenDocument document, AtomicLong account) {
             this.document = document;
+            this.account = account;
         }
     }
 
@@ -61,8 +64,10 @@ public final class BrowserRooms implements AutoCloseable {
     private final Map<Key, Held> rooms = new LinkedHashMap<>();
     private List<String> doors = List.of();
     private long nowNs;
-    /** The sum of what is written in each room. */
+    /** The sum of what is written in the rooms that browsers have opened. */
     private final AtomicLong written = new AtomicLong();
+    /** The same for those that {@link #keep} has opened, so that strangers' rooms do not fill them. */
+    private final AtomicLong writtenInKept = new AtomicLong();
 
     private volatile boolean closed;
 
@@ -178,7 +183,7 @@ public final class BrowserRooms implements AutoCloseable {
                 refuse(browser, FORBIDDEN, "another room or another password is needed", RoomRefusal.FORBIDDEN);
                 return null;
             }
-            present = new Held(document);
+            present = new Held(document, browser == null ? writtenInKept : written);
             rooms.put(key, present);
             document.presence(options.limits()).give(new RoomInput.Doors(doors));
         }
@@ -201,7 +206,7 @@ public final class BrowserRooms implements AutoCloseable {
             room.document.close();
             // A store holds on to what it has kept.
             if (host.store().isEmpty()) {
-                written.addAndGet(-room.document.with(closed -> room.written));
+                room.account.addAndGet(-room.document.with(closed -> room.written));
             }
         }
     }
@@ -272,14 +277,14 @@ public final class BrowserRooms implements AutoCloseable {
             room.document.with(document -> {
                 long before = document.weight();
                 long most = document.weightMax();
-                document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - written.get())));
+                document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - room.account.get())));
                 try {
                     presence.give(new RoomInput.Said(visitor, message));
                 } finally {
                     document.weightMax(most);
                     long more = Math.max(-room.written, document.weight() - before);
                     room.written += more;
-                    written.addAndGet(more);
+                    room.account.addAndGet(more);
                 }
                 return true;
             });

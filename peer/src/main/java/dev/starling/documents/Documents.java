@@ -84,9 +84,15 @@ public final class Documents {
                 room.id(),
                 (id, present) -> (present != null
                                 ? present
-                                : new OpenDocument(
-                                        peer, host, gossip, open.chance, room, () -> open.documents.remove(id)))
+                                : new OpenDocument(peer, host, gossip, open.chance, room, one -> release(id, one)))
                         .held());
+    }
+
+    /** Whether nobody has it open any more. */
+    private boolean release(Bytes id, OpenDocument document) {
+        OpenDocument present =
+                open.documents.computeIfPresent(id, (any, one) -> one == document && one.released() ? null : one);
+        return present != document;
     }
 
     /** Somebody wants to compare a document. */

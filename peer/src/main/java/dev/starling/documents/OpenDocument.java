@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,8 @@ public final class OpenDocument implements AutoCloseable {
     private static final byte UPDATE = 0;
     private static final byte NEWS = 1;
     private static final byte PRESENCE = 2;
+    /** The last word of a comparison whose difference was not taken. */
+    private static final byte REFUSED = 1;
 
     /** Whose changes come from other peers, and are not told to them again. */
     private enum Origin {
@@ -71,7 +74,7 @@ public final class OpenDocument implements AutoCloseable {
     private final Peer peer;
     private final ProtocolHost host;
     private final Room room;
-    private final Runnable closed;
+    private final Predicate<OpenDocument> closed;
     private final Topic topic;
     private final Subscription messages;
     private final Inbox<Runnable> comparing;
@@ -106,7 +109,9 @@ public final class OpenDocument implements AutoCloseable {
     private @Nullable Presence presence;
     private final GlimpseStreams glimpses;
 
-    OpenDocument(Peer peer, ProtocolHost host, Gossip gossip, Chance random, Room room, Runnable closed) {
+    /** @param closed calls {@link #released} while nobody opens it, and says whether that was the last one */
+    OpenDocument(
+            Peer peer, ProtocolHost host, Gossip gossip, Chance random, Room room, Predicate<OpenDocument> closed) {
         this.peer = peer;
         this.host = host;
         this.room = room;
@@ -167,7 +172,7 @@ public final class OpenDocument implements AutoCloseable {
     /**
      * Makes sure that a neighbour has all that is here, and we all that he has.
      *
-     * @return false when nobody is there within the time
+     * @return false when nobody is there within the time, or one side has no room for it
      */
     public boolean share(Duration timeout) {
         if (!topic.awaitPeers(1, timeout)) {
@@ -387,9 +392,9 @@ public final class OpenDocument implements AutoCloseable {
             byte[] theirs = read(stream, VECTOR_BYTES_MAX);
             write(stream, with(mine -> mine.difference(theirs)));
             stream.closeWrite();
-            took(lacking);
-            // The end tells that the other side has taken it in.
-            return stream.read().length == 0;
+            boolean taken = took(lacking);
+            // An end without a word tells that the other side has taken it in.
+            return stream.read().length == 0 && taken;
         } catch (PeerException | MalformedUpdate notNow) {
             host.count("documents-not-compared");
             synchronized (lock) {
@@ -417,22 +422,28 @@ public final class OpenDocument implements AutoCloseable {
         byte[] theirs = read(stream, VECTOR_BYTES_MAX);
         write(stream, with(mine -> mine.difference(theirs)));
         write(stream, with(Document::stateVector));
-        took(read(stream, FRAME_BYTES_MAX));
+        if (!took(read(stream, FRAME_BYTES_MAX))) {
+            // No reset: then he would send it all again at once.
+            stream.write(new byte[] {REFUSED});
+        }
         stream.close();
     }
 
     /**
      * What a neighbour had and we had not. Whoever was in company before tells it to the others there: it was written while they were
      * apart. Somebody who has only come does not, since they all know it.
+     *
+     * @return false where it is no update, or there is no room for it
      */
-    void took(byte[] difference) {
+    boolean took(byte[] difference) {
         synchronized (lock) {
-            apply(difference);
+            boolean taken = apply(difference);
             if (news != null && caughtUp) {
                 untold.got(news, nowNs);
             }
             news = null;
             caughtUp = true;
+            return taken;
         }
     }
 
@@ -464,19 +475,24 @@ public final class OpenDocument implements AutoCloseable {
         return this;
     }
 
+    /** One less has it open. After the last all is on the shelf, where whoever opens it next reads it. */
+    boolean released() {
+        synchronized (lock) {
+            boolean last = --opened == 0;
+            if (last && kept != null && !over) {
+                kept.settle();
+            }
+            return last;
+        }
+    }
+
     /**
      * To be called as often as it was opened. Others keep it; what was written here and nobody has got goes with us, unless the peer has a
      * store.
      */
     @Override
     public void close() {
-        synchronized (lock) {
-            if (--opened > 0) {
-                return;
-            }
-        }
-        closed.run();
-        if (left()) {
+        if (closed.test(this) && left()) {
             messages.close();
             topic.close();
             host.home().execute(() -> timer.at(Env.NEVER));

@@ -14,7 +14,6 @@ import dev.starling.rooms.Voice.Member;
 import dev.starling.rooms.Voice.Own;
 import dev.starling.rooms.Voice.Visitor;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,6 +73,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private final Set<Long> untold = new LinkedHashSet<>();
     private int publishing;
     private boolean resting;
+    /** Whether what a browser has written may free what others wrote and had to wait: then he lacks that. */
+    private boolean releasing;
+
     private long documentBytes;
     private long measuredNs = Env.NEVER;
 
@@ -84,7 +86,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         presences = new Presences(config.clientsMax());
         document.onUpdate((update, origin) -> {
             if (!visitors.isEmpty()) {
-                edits.add(new Edit(update, origin));
+                edits.add(new Edit(update, releasing ? null : origin));
             }
             documentBytes += update.length;
         });
@@ -185,10 +187,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
         settle(env);
         visitors.put(visitor.number, visitor);
-        send(visitor, message(SYNC, SyncMessages.hello(document)), env);
+        send(visitor, RoomMessages.message(SYNC, SyncMessages.hello(document)), env);
         List<Long> present = presences.present();
         if (!present.isEmpty()) {
-            send(visitor, awareness(presences.states(present)), env);
+            send(visitor, RoomMessages.awareness(presences.states(present)), env);
         }
     }
 
@@ -211,7 +213,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             switch (type) {
                 case SYNC -> sync(from, message.slice(message.length() - in.left(), message.length()), env);
                 case AWARENESS -> shows(from, new ByteReader(in.block()), env);
-                case QUERY -> send(from, awareness(presences.states(presences.present())), env);
+                case QUERY -> send(from, RoomMessages.awareness(presences.states(presences.present())), env);
                 case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
                 case DOORS -> wantsDoors(from, env);
                 // Auth, with which only servers have something to say, and what nobody knows.
@@ -234,8 +236,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             dismiss(from, TOO_LONG, "the document has its full length of " + config.documentBytesMax() + " bytes", env);
             return;
         }
-        SyncMessages.received(message.toArray(), document, from)
-                .ifPresent(answer -> send(from, message(SYNC, answer), env));
+        releasing = document.isWaiting();
+        try {
+            SyncMessages.received(message.toArray(), document, from)
+                    .ifPresent(answer -> send(from, RoomMessages.message(SYNC, answer), env));
+        } finally {
+            releasing = false;
+        }
     }
 
     /** Updates are added up; only when that is too much the document is measured, and not for everybody who asks for it. */
@@ -263,7 +270,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 if (presences.voice(state.client()) == from) {
                     from.clients.add(state.client());
                 }
-                answer(taken, state.client(), env, gone -> send(from, awareness(List.of(gone)), env));
+                answer(taken, state.client(), env, gone -> send(from, RoomMessages.awareness(List.of(gone)), env));
             }
         }
     }
@@ -312,7 +319,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void wantsDoors(Visitor from, Env<? super RoomOutput> env) {
         from.wantsDoors = true;
-        send(from, doorsMessage(), env);
+        send(from, RoomMessages.doors(doors()), env);
     }
 
     // ---- this peer's application
@@ -404,7 +411,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             return;
         }
         if (presences.voice(gone.client()) instanceof Visitor visitor) {
-            send(visitor, awareness(List.of(gone)), env);
+            send(visitor, RoomMessages.awareness(List.of(gone)), env);
         } else {
             presences.take(
                     new ClientState(gone.client(), gone.clock() + 1, known.json()), Own.APPLICATION, env.nowNs());
@@ -452,13 +459,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     .filter(visitor -> visitor != edit.origin)
                     .map(visitor -> visitor.number)
                     .toList();
-            send(others, message(SYNC, SyncMessages.update(edit.update)), env);
+            send(others, RoomMessages.message(SYNC, SyncMessages.update(edit.update)), env);
         }
         edits.clear();
         List<Long> news = presences.takeNews();
         if (!news.isEmpty()) {
             // Also to those of whom it tells: y-websocket takes a connection on which nothing comes for dead.
-            send(List.copyOf(visitors.keySet()), awareness(presences.states(news)), env);
+            send(List.copyOf(visitors.keySet()), RoomMessages.awareness(presences.states(news)), env);
             env.out(new RoomOutput.Changed());
         }
         if (presences.hasGlimpses() && !resting) {
@@ -469,7 +476,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         tellPeers(news.stream().filter(presences::isOurs).toList(), env);
         if (doorsChanged) {
             doorsChanged = false;
-            send(wantingDoors(), doorsMessage(), env);
+            send(wantingDoors(), RoomMessages.doors(doors()), env);
         }
     }
 
@@ -488,7 +495,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void tellGlimpses(Visitor to, Env<? super RoomOutput> env) {
         Map<Long, Bytes> latest = to.taker == null ? Map.of() : to.taker.next(presences, to.clients);
         if (!latest.isEmpty()) {
-            send(to, glimpses(latest), env);
+            send(to, RoomMessages.glimpses(latest), env);
         }
     }
 
@@ -547,38 +554,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     }
 
     // ---- messages
-
-    private static Bytes message(int type, byte[] content) {
-        ByteWriter out = new ByteWriter(content.length + 2);
-        out.varUint(type);
-        out.raw(content);
-        return Bytes.wrap(out.toBytes());
-    }
-
-    private static Bytes awareness(Collection<ClientState> states) {
-        ByteWriter content = new ByteWriter();
-        ClientState.write(content, List.copyOf(states));
-        ByteWriter out = new ByteWriter();
-        out.varUint(AWARENESS);
-        out.block(content);
-        return Bytes.wrap(out.toBytes());
-    }
-
-    private static Bytes glimpses(Map<Long, Bytes> glimpses) {
-        ByteWriter out = new ByteWriter();
-        out.varUint(GLIMPSE);
-        PeerWord.writeGlimpses(out, glimpses);
-        return Bytes.wrap(out.toBytes());
-    }
-
-    private Bytes doorsMessage() {
-        List<String> all = doors();
-        ByteWriter out = new ByteWriter();
-        out.varUint(DOORS);
-        out.varUint(all.size());
-        all.forEach(out::string);
-        return Bytes.wrap(out.toBytes());
-    }
 
     private static void send(Visitor to, Bytes message, Env<? super RoomOutput> env) {
         send(List.of(to.number), message, env);

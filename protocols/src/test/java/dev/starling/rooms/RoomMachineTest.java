@@ -115,6 +115,31 @@ class RoomMachineTest {
         give(new RoomInput.Heard(OTHER, new PeerWord(silenceMs, List.of(), List.of(states), Map.of()).encoded()));
     }
 
+    private void writes(long visitor, byte[] update) {
+        ByteWriter message = new ByteWriter();
+        message.varUint(0);
+        message.varUint(2);
+        message.block(update);
+        give(new RoomInput.Said(visitor, Bytes.wrap(message.toBytes())));
+    }
+
+    @Test
+    void who_brings_what_an_edit_of_another_has_waited_for_gets_that_edit() {
+        Document ann = new Document(10);
+        Document ben = new Document(20);
+        ann.text("t").insert(0, "a");
+        ben.apply(ann.state());
+        ben.text("t").insert(1, "b");
+        give(new RoomInput.Entered(1));
+        give(new RoomInput.Entered(2));
+        writes(2, ben.difference(ann.stateVector()));
+        writes(1, ann.state());
+        for (String sent : sentTo(1)) {
+            SyncMessages.received(Bytes.fromHex(sent.substring(2)).toArray(), ann, this);
+        }
+        assertThat(ann.text("t").toString()).isEqualTo("ab");
+    }
+
     /** The rows that were measured with y-websocket 3.1.0 and its own server. */
     @Test
     void a_browser_and_the_server_say_what_y_websocket_says() {

@@ -240,6 +240,17 @@ class BrowserRoomsTest {
     }
 
     @Test
+    void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
+        BrowserRooms rooms = BrowserRooms.on(open(), options -> options.weightMax(100_000));
+        rooms.keep("ours", "");
+        Client stranger = new Client(10, rooms, "theirs", "");
+        Client ann = new Client(20, rooms, "ours", "");
+        stranger.document.text("t").insert(0, "x".repeat(30_000));
+        ann.document.text("t").insert(0, "x".repeat(30_000));
+        assertThat(ann.dismissed).isEmpty();
+    }
+
+    @Test
     void all_rooms_together_take_only_so_much_memory_and_one_that_is_closed_gives_it_back() {
         BrowserRooms rooms =
                 BrowserRooms.on(open(), options -> options.roomsMax(2).weightMax(100_000));

@@ -194,6 +194,21 @@ class DocumentsTest {
     }
 
     @Test
+    void what_the_only_neighbour_has_no_room_for_is_not_shared() {
+        Peer first = open();
+        OpenDocument ann = Documents.on(first).open("plan", "secret");
+        OpenDocument ben = Documents.on(open(first)).open("plan", "secret");
+        assertThat(ann.share(SOON)).isTrue();
+        ben.edit(open -> open.weightMax(10_000));
+        write(ann, "x".repeat(50_000));
+        assertThat(ann.share(SOON)).isFalse();
+        assertThat(ben.share(SOON)).isFalse();
+        ben.edit(open -> open.weightMax(1 << 20));
+        assertThat(ann.share(SOON)).isTrue();
+        assertThat(text(ben)).hasSize(50_000);
+    }
+
+    @Test
     void another_secret_is_another_document() {
         Peer first = open();
         OpenDocument ann = Documents.on(first).open("plan", "secret");
