@@ -104,7 +104,8 @@ class NonsenseValuesTest {
     private static Stream<Arguments> netcheck() {
         return Stream.of(
                 row("netcheck", "--reflector"),
-                row("netcheck --reflector 127.0.0.1", "--reflector", "127.0.0.1"),
+                row("netcheck --reflector 127.0.0.1:70000", "--reflector", "70000"),
+                row("netcheck --bootstrap /ip4/127.0.0.1", "--bootstrap", "/ip4/127.0.0.1"),
                 row("netcheck --reflector 127.0.0.1:0", "port"),
                 row("netcheck --reflector " + EMPTY, "--reflector"),
                 row("netcheck --reflector 127.0.0.1:9 --turn here", "--turn", "NAME:PASSWORD@HOST:PORT"),

@@ -198,20 +198,31 @@ final class Doubt {
             return;
         }
         if (nowNs >= searchNs) {
-            search();
-            searchNs = nowNs + pauseNs;
-            pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+            if (search()) {
+                searchNs = nowNs + pauseNs;
+                pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+            } else {
+                searchNs = nowNs + FIRST_PAUSE_NS;
+            }
         }
         next.at(searchNs);
     }
 
-    /** Another connection, beside this one. */
-    private void search() {
+    /** Looks for another connection, beside this one; false where it has to wait for its turn. */
+    private boolean search() {
         List<Multiaddr> to = ways.waysTo(connection);
         // Whoever is not to be found comes himself.
-        if (to.isEmpty() || !ways.beginsSearch(connection)) {
-            return;
+        if (to.isEmpty()) {
+            return true;
         }
+        if (!ways.beginsSearch(connection)) {
+            return false;
+        }
+        connect(to);
+        return true;
+    }
+
+    private void connect(List<Multiaddr> to) {
         host.connectDirectly(
                 remote(),
                 to,

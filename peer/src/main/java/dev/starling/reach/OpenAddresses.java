@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -119,8 +120,8 @@ final class OpenAddresses implements HostProtocol {
     /** Of the question that waits for an answer. */
     private volatile long nonce;
 
-    /** Our end of the connection on which the number has come back. */
-    private volatile @Nullable Multiaddr dialedBack;
+    /** Whether the number has come back by UDP; null while it has not come. */
+    private volatile @Nullable Boolean dialedBackByUdp;
 
     /**
      * @param mapped what a router says that it lets in; whoever asked it tells others of that
@@ -155,7 +156,7 @@ final class OpenAddresses implements HostProtocol {
                     @Override
                     public void ready(Long number) {
                         if (!connection.relayed() && !connection.outbound() && number == nonce) {
-                            dialedBack = connection.localAddress();
+                            dialedBackByUdp = connection.localAddress().has(MultiaddrProtocol.UDP);
                         }
                     }
 
@@ -349,7 +350,7 @@ final class OpenAddresses implements HostProtocol {
         asking = true;
         boolean proves = server.speaks(DialAsker.PROTOCOL);
         Answer answer = new Answer(network(server).orElseThrow(), address, known, proves);
-        dialedBack = null;
+        dialedBackByUdp = null;
         nonce = host().home().random().nextLong();
         StreamUse<DialVerdict> use = proves
                 ? new StreamUse<>(new DialAsker(List.of(address), nonce), answer)
@@ -375,9 +376,8 @@ final class OpenAddresses implements HostProtocol {
 
         @Override
         public void ready(DialVerdict verdict) {
-            Multiaddr door = dialedBack;
             // A server that has come by another transport has shown nothing of this address.
-            boolean came = door != null && door.has(MultiaddrProtocol.UDP) == address.has(MultiaddrProtocol.UDP);
+            boolean came = Objects.equals(dialedBackByUdp, address.has(MultiaddrProtocol.UDP));
             boolean unproven = proves && verdict.outcome() == DialVerdict.Outcome.REACHED && !came;
             outcome = unproven ? DialVerdict.Outcome.NOT_TRIED : verdict.outcome();
         }

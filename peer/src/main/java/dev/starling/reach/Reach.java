@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -66,6 +67,11 @@ public final class Reach {
                 .joined(OpenAddresses.class)
                 .map(OpenAddresses::doubtful)
                 .orElse(List.of());
+    }
+
+    /** Where the relays that a peer is connected with answer STUN, as far as they have told. */
+    public static List<Endpoint> reflectors(Peer peer) {
+        return ProtocolHost.of(peer).joined(Ways.class).map(Ways::reflectors).orElse(List.of());
     }
 
     /** Where others see a peer and behind which kind of NAT, for people; empty for a public address, and while nobody has told. */

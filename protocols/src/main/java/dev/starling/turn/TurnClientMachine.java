@@ -319,7 +319,7 @@ public final class TurnClientMachine
 
     private void tick(Env<? super DatagramOutput<Event>> env) {
         for (Wish silent : questions.again(env)) {
-            if (silent instanceof Wish.Bind(int tries, Endpoint peer)) {
+            if (!over && silent instanceof Wish.Bind(int tries, Endpoint peer)) {
                 channels.remove(peer, env.nowNs());
                 tell(new Event.Refused(peer, 0, "the server does not answer"), env);
             } else {

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.path.PathTalk;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.StreamUse;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +135,7 @@ final class RelayLimitTest {
         RelayLimit limit = pair.there.limit().orElseThrow();
         assertThat(limit.nearlyReached().await(Duration.ofMinutes(1))).isPresent();
         assertThat(limit.timeLeft()).contains(Duration.ofSeconds(8));
+        assertThat(pair.there.isOpen()).as("ways are still looked for over it").isTrue();
 
         Stream next = pair.caller.open(pair.called.peerId(), SINK);
         assertThat(next.connection().number()).isNotEqualTo(pair.there.number());
@@ -138,6 +144,27 @@ final class RelayLimitTest {
         next.write(new byte[5]);
         next.closeWrite();
         assertThat(arrived.await(SOON)).contains(5);
+    }
+
+    /** What a host's own protocols write is held back by nobody. */
+    @Test
+    void who_does_not_keep_to_the_bytes_is_cut_off_by_the_relay() {
+        Pair pair = pair(new CircuitLimit(0, 20_000));
+        HostConnection there = (HostConnection) pair.there;
+        StreamUse.Result<Boolean> flood = new StreamUse.Result<>() {
+            @Override
+            public void opened(OpenedStream stream) {
+                stream.write(ByteBuffer.allocate(30_000));
+                stream.finish();
+            }
+
+            @Override
+            public void ended(String code, String reason) {}
+        };
+        there.loop().execute(() -> there.open(List.of(SINK), new StreamUse<>(new PathTalk(), flood)));
+        assertThat(world.runUntil(() -> !there.isOpen() && !pair.back.isOpen(), Duration.ofSeconds(2)))
+                .isTrue();
+        assertThat(arrived.isDone()).isFalse();
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.starling.nat.NatReport;
 import dev.starling.stun.LifetimeMachine;
 import dev.starling.stun.NatCheckMachine;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             order = 10,
             converter = StreamAddress.class,
-            description = "A 'starling seed --all' to ask, by the address that hosts begin with; may be repeated.")
+            description = "A 'starling seed --relay' to ask, by the address that hosts begin with; may be repeated.")
     private List<Multiaddr> seeds = new ArrayList<>();
 
     @Option(
@@ -91,28 +92,22 @@ public final class NetcheckCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
-        if (reflectors.isEmpty() && turn != null) {
-            // It tells where datagrams come from, too.
-            reflectors.add(turn.at());
-        }
-        if (reflectors.isEmpty()) {
-            throw usage(
-                    "whom to ask? Starling runs no public reflectors. Say --reflector HOST:PORT, best three times or"
-                            + " more: seeds that run with --stun, or other STUN servers that you may use; or --bootstrap, as to a host");
-        }
-        List<Endpoint> endpoints = endpoints(console);
-        if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
-            throw usage("at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are asked, not " + endpoints.size());
-        }
-        if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
-            throw usage("some reflectors have IPv4 addresses and others IPv6 ones; ask them in two runs");
-        }
+        List<Endpoint> endpoints = whomToAsk(console);
         try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
             NatReport report =
                     session.ask(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
             if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
-                console.note("the seed answers over TCP only; if it runs without --stun, UDP may work all the same");
+                List<Endpoint> named = session.reflectorsOf(seeds);
+                if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
+                    throw new CommandFailed(
+                            "the seed answers over TCP, and names no port for STUN: either it runs without"
+                                    + " --stun, or UDP is blocked here. Ask one that runs with --all");
+                }
+                if (Collections.disjoint(named, endpoints)) {
+                    endpoints = named;
+                    report = session.ask(
+                            new NatCheckMachine(named, shell().worlds().ownAddresses()));
+                }
             } else if (!report.udp()
                     && !session.reachesByTcp(
                             endpoints.stream()
@@ -145,6 +140,27 @@ public final class NetcheckCommand extends CliCommand {
                     });
             return ExitCode.DONE;
         }
+    }
+
+    private List<Endpoint> whomToAsk(Console console) {
+        seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
+        if (reflectors.isEmpty() && turn != null) {
+            // It tells where datagrams come from, too.
+            reflectors.add(turn.at());
+        }
+        if (reflectors.isEmpty()) {
+            throw usage(
+                    "whom to ask? Starling runs no public reflectors. Say --reflector HOST:PORT, best three times or"
+                            + " more: seeds that run with --stun, or other STUN servers that you may use; or --bootstrap, as to a host");
+        }
+        List<Endpoint> endpoints = endpoints(console);
+        if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
+            throw usage("at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are asked, not " + endpoints.size());
+        }
+        if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
+            throw usage("some reflectors have IPv4 addresses and others IPv6 ones; ask them in two runs");
+        }
+        return endpoints;
     }
 
     private UdpAddress reflectorOf(Multiaddr seed) {

@@ -20,6 +20,8 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.reach.Reach;
+import dev.starling.stun.NatCheckMachine;
 import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
 import java.nio.ByteBuffer;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class NetcheckSession implements AutoCloseable {
     private static final Duration SLICE = Duration.ofMillis(50);
     private static final Duration TCP_MOST = Duration.ofSeconds(3);
+    private static final Duration ASKING_MOST = Duration.ofSeconds(10);
     private static final Duration ROUTER_LEASE = Duration.ofMinutes(2);
     private static final Duration ROUTER_MOST = Duration.ofSeconds(12);
     private static final String MAPPED_BY = "host.mapped-by-";
@@ -103,6 +106,23 @@ final class NetcheckSession implements AutoCloseable {
                 world.sleep(SLICE);
             }
             return knocks.stream().anyMatch(Knock::isRight);
+        }
+    }
+
+    /** Where these seeds say that they answer STUN: every relay does, at ports of its own. Empty where none says it in time. */
+    List<Endpoint> reflectorsOf(List<Multiaddr> seeds) {
+        try (Peer peer = world.peer(options -> {
+            options.srp(false);
+            seeds.forEach(seed -> options.bootstrap(seed.toString()));
+        })) {
+            Duration until = world.elapsed().plus(ASKING_MOST);
+            while (Reach.reflectors(peer).isEmpty() && world.elapsed().compareTo(until) < 0) {
+                stop.check();
+                world.sleep(SLICE);
+            }
+            return Reach.reflectors(peer).stream()
+                    .limit(NatCheckMachine.REFLECTORS_MAX)
+                    .toList();
         }
     }
 

@@ -30,6 +30,16 @@ class NetcheckCommandTest {
     }
 
     @Test
+    void a_relay_that_answers_stun_at_ports_of_its_own_is_asked_there() throws Exception {
+        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        String at = seed.firstLine().replaceAll(".*?(/ip4/127.0.0.1/tcp/[0-9]+).*", "$1");
+        Result result = Cli.run("netcheck", "--bootstrap", at, "--json");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(Json.object(result.out())).containsEntry("kind", "open").containsEntry("udp", true);
+        seed.stop();
+    }
+
+    @Test
     void a_machine_without_a_nat_hears_that_it_is_open() throws Exception {
         Running seed = seed();
         List<?> where = reflectors(seed);

@@ -4,6 +4,7 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.streams.known.OpenedRecords;
+import dev.starling.peer.streams.self.SelfDescription;
 import java.util.List;
 
 /** What every host speaks, whatever else joins it. */

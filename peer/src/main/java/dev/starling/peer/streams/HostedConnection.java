@@ -216,7 +216,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
                     abort(Shares.CODE, refusal.get().reason());
                 } else {
                     fate.secured(this);
-                    limit().ifPresent(limit -> limit.nearlyReached().onValue(words -> passOver()));
+                    // Whoever asks gets another one from then on. It stays open: a direct way is looked for over it.
+                    limit().ifPresent(limit -> limit.nearlyReached().onValue(words -> fate.closing(this)));
                 }
             }
             case ConnectionOutput.Opened(long token, long stream, String protocol) ->

@@ -12,6 +12,8 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.streams.known.OpenedRecords;
+import dev.starling.peer.streams.self.SelfDescription;
+import dev.starling.peer.streams.self.SharedWords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package dev.starling.peer.streams;
 
+import dev.starling.peer.streams.self.SelfDescription;
+
 /** What the other side of one connection knows of this host. On the connection's loop. */
 final class SelfTold {
     /** Which of {@link SelfDescription#version} it was told last. */

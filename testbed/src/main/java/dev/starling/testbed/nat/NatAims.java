@@ -36,7 +36,7 @@ public final class NatAims {
             NatKind.PRC_PRC);
 
     private static final int PROBES_MAX = 1100;
-    private static final int GREEDY = 3;
+    private static final int GREEDY = 9;
 
     /**
      * One figure.
@@ -145,13 +145,13 @@ public final class NatAims {
     }
 
     private void shares() {
-        double alone = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, 0, firstSeed);
+        // Together they may send twice what the relay's line carries.
         double beside = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, GREEDY, firstSeed);
         told.accept(new Figure(
                 "relay-share",
-                "a relay's user keeps of its rate, beside three greedy ones",
-                alone == 0 ? 0 : 100 * beside / alone,
-                90,
+                "a full relay: of an equal share, beside nine greedy users",
+                100 * beside / RelayShares.equalShare(GREEDY + 1),
+                50,
                 "%",
                 1));
     }

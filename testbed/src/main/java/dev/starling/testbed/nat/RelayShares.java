@@ -26,6 +26,11 @@ final class RelayShares {
 
     private RelayShares() {}
 
+    /** Bytes a second of the relay's line for each of so many. */
+    static double equalShare(int users) {
+        return LINE_BITS / 8.0 / users;
+    }
+
     /** Bytes a second that arrive of one stream, beside so many greedy users. */
     static double bytesPerSecond(RelayLimits limits, int greedy, long seed) {
         try (SimulatedWorld world =

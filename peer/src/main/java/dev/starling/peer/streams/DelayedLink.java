@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.delay;
+package dev.starling.peer.streams;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;

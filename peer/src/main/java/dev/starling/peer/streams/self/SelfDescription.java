@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.self;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;
@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What this host says about itself: to each what they can use. On the home loop writes; read from any. */
-final class SelfDescription {
+public final class SelfDescription {
     static final String PROTOCOL_VERSION = "ipfs/0.1.0";
 
     /** What one audience is told. */
@@ -44,47 +44,47 @@ final class SelfDescription {
     private volatile List<String> protocols = List.of();
     private final AtomicInteger version = new AtomicInteger();
 
-    SelfDescription(Identity identity, String agent) {
+    public SelfDescription(Identity identity, String agent) {
         this.identity = identity;
         this.agent = agent;
     }
 
     /** Another number after each change; to be asked for before the message. */
-    int version() {
+    public int version() {
         return version.get();
     }
 
-    String agent() {
+    public String agent() {
         return agent;
     }
 
-    List<String> protocols() {
+    public List<String> protocols() {
         return protocols;
     }
 
     /** All, whoever can use them. */
-    List<Multiaddr> addresses() {
+    public List<Multiaddr> addresses() {
         return addresses.all;
     }
 
     /** What whoever is seen at this address is told. */
-    List<Multiaddr> addressesFor(Multiaddr observed) {
+    public List<Multiaddr> addressesFor(Multiaddr observed) {
         return addresses.to(Audience.at(observed)).addresses();
     }
 
     /** Other addresses need another record; its number is later than every one before (RFC 0003). */
-    void addresses(List<Multiaddr> now, long epochMs) {
+    public void addresses(List<Multiaddr> now, long epochMs) {
         addresses = new Addresses(now, Math.max(addresses.sequence + 1, epochMs));
         version.incrementAndGet();
     }
 
-    void protocols(List<String> now) {
+    public void protocols(List<String> now) {
         protocols = List.copyOf(now);
         version.incrementAndGet();
     }
 
     /** The message for one connection. */
-    IdentifyMessage message(Multiaddr observed) {
+    public IdentifyMessage message(Multiaddr observed) {
         Told told = addresses.to(Audience.at(observed));
         return new IdentifyMessage(
                 Optional.of(PublicKey.ed25519(identity.publicKey())),

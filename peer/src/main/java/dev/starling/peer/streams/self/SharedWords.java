@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.self;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;
@@ -10,11 +10,11 @@ import java.util.List;
  * What a peer says of itself in the words in which we say it: whoever runs our program has our protocols, names our version,
  * and sees us where we listen. Kept once for all of them; what others say is kept as it came, so that strangers fill nothing.
  */
-final class SharedWords {
+public final class SharedWords {
     private SharedWords() {}
 
     /** @param proven the key that the other side has proven, which it names once or twice more */
-    static IdentifyMessage of(IdentifyMessage message, PublicKey proven, SelfDescription self) {
+    public static IdentifyMessage of(IdentifyMessage message, PublicKey proven, SelfDescription self) {
         return new IdentifyMessage(
                 message.key().map(key -> same(key, proven)),
                 message.listenAddresses(),

@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.delay;
+package dev.starling.peer.streams;
 
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Byte streams whose bytes reach the peer later than they came. Only their bytes: connecting takes no longer. */
-public record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
+record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
     @Override
     public LinkLoop home() {
         return links.home();

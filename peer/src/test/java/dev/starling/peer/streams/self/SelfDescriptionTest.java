@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.self;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.peer.streams;
+package dev.starling.peer.streams.self;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
