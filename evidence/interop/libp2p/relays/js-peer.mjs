@@ -1,5 +1,5 @@
-// A js-libp2p host as its documentation has it for relays, with the library's own limits. One JSON argument: {listen, announce, relays}; `relays`
-// makes it one. Commands and reports are JSON lines as in ../js-peer.mjs.
+// A js-libp2p host as its documentation has it for relays, with the library's own limits. One JSON argument: {listen, announce, relays, toJs}; `relays`
+// makes it one, `toJs` says that it calls another of its kind. Commands and reports are JSON lines as in ../js-peer.mjs.
 import { createInterface } from 'node:readline'
 import { noise } from '@chainsafe/libp2p-noise'
 import { yamux } from '@chainsafe/libp2p-yamux'
@@ -33,7 +33,8 @@ const node = await createLibp2p({
     ping: ping(),
     ...options.relays
       ? { relay: circuitRelayServer(), autoNAT: autoNAT(), autoNATv2: autoNATv2() }
-      : { dcutr: dcutr(), autoNAT: autoNAT(), autoNATv2: autoNATv2() }
+      // Asked by its own kind to dial an address at a relay, the first AutoNAT takes the connection that it has with that relay, and closes it.
+      : { dcutr: dcutr(), ...options.toJs ? {} : { autoNAT: autoNAT() }, autoNATv2: autoNATv2() }
   }
 })
 await node.handle(ECHO, async stream => {

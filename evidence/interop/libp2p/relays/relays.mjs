@@ -87,9 +87,9 @@ async function atHome (place, kind, by) {
 }
 
 /** From that place to a peer by way of the relay: bytes there and back. */
-async function echoed (place, kind, by, peerId, bytes) {
+async function echoed (place, kind, by, peerId, bytes, toJs = false) {
   if (kind === 'js') {
-    const caller = new Js(place, { listen: place === 'far' ? [`/ip4/${ADDRESS.far}/tcp/4001`] : [] })
+    const caller = new Js(place, { listen: place === 'far' ? [`/ip4/${ADDRESS.far}/tcp/4001`] : [], toJs })
     await caller.heard('ready')
     await caller.call('dial', { addr: by })
     const { received } = await caller.call('echo', { addr: `${by}/p2p-circuit/p2p/${peerId}`, bytes })
@@ -116,7 +116,7 @@ for (const middle of KINDS) {
       await scenario(`${caller} at home → ${middle} relay → ${home} at home: bytes there and back`, async () => {
         const by = await relay(middle, home)
         const { host, peerId } = await atHome('one', home, by)
-        await echoed('two', caller, by, peerId, 50_000)
+        await echoed('two', caller, by, peerId, 50_000, home === 'js')
         require(host.errors.length === 0, JSON.stringify(host.errors).slice(0, 600))
       })
     }
