@@ -3,7 +3,6 @@ package dev.starling.cli.testbed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
@@ -16,27 +15,23 @@ import java.util.Optional;
 
 /** A scenario of an overlay that was chosen on the testbed's page, and takes its place until something else is. */
 final class OverlayTurn {
-    private final Shell shell;
     private final Console console;
     private final Stop stop;
     private final Progress progress;
 
-    OverlayTurn(Shell shell, Console console, Stop stop, Progress progress) {
-        this.shell = shell;
+    OverlayTurn(Console console, Stop stop, Progress progress) {
         this.console = console;
         this.stop = stop;
         this.progress = progress;
     }
 
     int run(OverlayScenario scenario, TestbedPage page, TestbedConsole typed) {
-        try (World world = scenario.simulated()
-                ? MainJob.simulatedWorld(scenario.seed())
-                : shell.worlds().open(console::note)) {
+        try (World world = MainJob.simulatedWorld(scenario.seed())) {
             LiveOverlay live = new LiveOverlay(world);
             OverlayStage stage =
                     new OverlayStage("starling testbed run " + scenario.name(), live::ask, Optional.of(scenario));
-            try (OverlayJob job = new OverlayJob(
-                    world, scenario.settings(scenario.simulated()), ScenarioTelling.watched(progress, stop), () -> {
+            try (OverlayJob job =
+                    new OverlayJob(world, scenario.settings(true), ScenarioTelling.watched(progress, stop), () -> {
                         stop.check();
                         live.keepPace();
                     })) {

@@ -333,7 +333,7 @@ public final class TestbedCommand extends CliCommand {
                 for (Optional<OverlayScenario> overlay = page.nextOverlay();
                         overlay.isPresent();
                         overlay = page.nextOverlay()) {
-                    exitCode = new OverlayTurn(shell(), console, stop, progress).run(overlay.get(), page, typed);
+                    exitCode = new OverlayTurn(console, stop, progress).run(overlay.get(), page, typed);
                 }
             }
             return exitCode;

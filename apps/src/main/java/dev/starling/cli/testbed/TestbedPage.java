@@ -195,9 +195,13 @@ final class TestbedPage implements AutoCloseable, Runs {
     public synchronized Optional<String> playFile(String text) {
         try {
             if (OverlayScenario.is(text)) {
-                nextOverlay = OverlayScenario.parse(text);
+                OverlayScenario overlay = OverlayScenario.parse(text);
+                // What cannot run is refused here, before it ends the present run.
+                overlay.settings(true);
+                nextOverlay = overlay;
             } else {
                 Scenario wantedScenario = ScenarioFile.parse(text);
+                wantedScenario.transport().simulated();
                 next = Recording.beginning(wantedScenario);
                 nextScenario = wantedScenario;
             }

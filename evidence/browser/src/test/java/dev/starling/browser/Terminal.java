@@ -3,6 +3,7 @@ package dev.starling.browser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,8 @@ final class Terminal implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         // The script that runs these tests has built it.
         builder.environment().put("STARLING_NO_BUILD", "yes");
+        // Not where the developer's own testbed has left its address.
+        builder.environment().put("XDG_RUNTIME_DIR", Path.of("target", "runtime").toAbsolutePath().toString());
         try {
             return new Terminal(builder.start());
         } catch (IOException e) {

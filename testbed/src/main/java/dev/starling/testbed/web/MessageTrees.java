@@ -164,8 +164,8 @@ final class MessageTrees implements TraceSource {
     }
 
     private void published(Observation.Published published) {
-        while (trees.size() >= TREES_MAX || hopsKept > HOPS_MAX) {
-            hopsKept -= trees.pollFirstEntry().getValue().hops.size();
+        while (trees.size() >= TREES_MAX) {
+            forgetOldest();
         }
         trees.putIfAbsent(published.item(), new Tree(published));
         List<Early> its = early.stream()
@@ -184,7 +184,14 @@ final class MessageTrees implements TraceSource {
             early.addLast(new Early(delivered, List.copyOf(before)));
         } else if (delivered.peer() != tree.published.peer()) {
             hop(tree, delivered.peer(), delivered.timeNs(), before);
+            while (hopsKept > HOPS_MAX && trees.size() > 1) {
+                forgetOldest();
+            }
         }
+    }
+
+    private void forgetOldest() {
+        hopsKept -= trees.pollFirstEntry().getValue().hops.size();
     }
 
     /** How a peer came by an item at a time, and whoever it has it from, who may be a seed that only relays. */

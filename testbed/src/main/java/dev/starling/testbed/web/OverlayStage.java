@@ -21,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** An overlay as pages see it: what it looks like now, for as many readers as there are, and what they ask of it. */
 public final class OverlayStage implements Onlooker, AutoCloseable {
     private static final long CONTROL_SECONDS_MAX = 60;
+    private static final int DONE_MAX = 2_000;
 
     private final String command;
     private final Function<String, CompletableFuture<String>> controls;
     private final Optional<OverlayScenario> scenario;
     private final List<EventStream> readers = new CopyOnWriteArrayList<>();
+    private final List<String> done = new CopyOnWriteArrayList<>();
     private volatile @Nullable OverlayPicture latest;
 
     /**
@@ -79,6 +81,11 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         return scenario;
     }
 
+    /** The first lines that pages have had done: a page that is opened again finds its place in a lesson by them. */
+    List<String> done() {
+        return List.copyOf(done);
+    }
+
     /** How the checks of the scenario stand. */
     byte[] checks() {
         OverlayPicture known = latest;
@@ -92,7 +99,11 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     WebAnswer control(WebRequest request) {
         try {
             String line = JsonBytes.field(request.body(), "command");
-            return said(true, controls.apply(line).get(CONTROL_SECONDS_MAX, TimeUnit.SECONDS));
+            String answer = controls.apply(line).get(CONTROL_SECONDS_MAX, TimeUnit.SECONDS);
+            if (done.size() < DONE_MAX) {
+                done.add(line);
+            }
+            return said(true, answer);
         } catch (IllegalArgumentException e) {
             return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {

@@ -54,8 +54,8 @@ final class PageSite implements Site {
                         return new WebAnswer.Events(stage.get()::join);
                     }
                     case "GET/api/scenarios" -> {
-                        return WebAnswer.json(
-                                ScenariosJson.withOverlay(stage.get().scenario()));
+                        return WebAnswer.json(ScenariosJson.withOverlay(
+                                stage.get().scenario(), stage.get().done()));
                     }
                     case "GET/api/checks" -> {
                         return WebAnswer.json(stage.get().checks());

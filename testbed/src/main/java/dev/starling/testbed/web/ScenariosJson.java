@@ -20,14 +20,15 @@ final class ScenariosJson {
 
     /** With the one that is played, which may be somebody's own. */
     static byte[] with(Optional<Scenario> played) {
-        return all(played.map(one -> json -> scenario(json, one)));
+        return all(played.map(one -> json -> scenario(json, one)), List.of());
     }
 
-    static byte[] withOverlay(Optional<OverlayScenario> played) {
-        return all(played.map(one -> json -> scenario(json, one)));
+    /** @param done what pages have had done in it so far */
+    static byte[] withOverlay(Optional<OverlayScenario> played, List<String> done) {
+        return all(played.map(one -> json -> scenario(json, one)), done);
     }
 
-    private static byte[] all(Optional<Consumer<JsonGenerator>> played) {
+    private static byte[] all(Optional<Consumer<JsonGenerator>> played, List<String> done) {
         List<Scenario> scenarios = ScenarioLibrary.NAMES.stream()
                 .map(name -> ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow()))
                 .toList();
@@ -40,6 +41,7 @@ final class ScenariosJson {
                 overlays.forEach(each -> scenario(json, each));
             });
             played.ifPresent(one -> one.accept(json.writeName("played")));
+            array(json, "done", () -> done.forEach(json::writeString));
         });
     }
 
@@ -86,6 +88,8 @@ final class ScenariosJson {
                     json.writeNumberProperty("atMs", event.at().toMillis());
                     said(json, ControlText.format(event.control()), event.say(), event.see(), event.press());
                     json.writeStringProperty("show", event.show());
+                    json.writeBooleanProperty(
+                            "refused", "false".equals(event.expect().get("ok")));
                     json.writeEndObject();
                 }));
         array(json, "checks", () -> scenario.checks().keySet().forEach(json::writeString));

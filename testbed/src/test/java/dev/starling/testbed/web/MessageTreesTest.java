@@ -93,6 +93,21 @@ final class MessageTreesTest {
     }
 
     @Test
+    void many_that_spread_at_once_keep_to_the_bound_on_hops() {
+        MessageTrees trees = new MessageTrees(log);
+        for (int item = 0; item < 21; item++) {
+            log.saw(new Observation.Published(0, 0, "x" + item, "hello"));
+        }
+        for (int item = 0; item < 21; item++) {
+            for (int peer = 1; peer <= 10_000; peer++) {
+                log.saw(new Observation.Delivered(20, peer, "x" + item));
+            }
+        }
+        assertThat(trees.spans("x0")).isEmpty();
+        assertThat(trees.spans("x1")).isPresent();
+    }
+
+    @Test
     void the_latest_hundred_are_kept() {
         MessageTrees trees = new MessageTrees(log);
         for (int item = 0; item <= 100; item++) {

@@ -36,6 +36,25 @@ final class OverlayStageTest {
     }
 
     @Test
+    void a_page_that_is_opened_again_learns_what_was_done() throws Exception {
+        try (Bed bed = Bed.simulated(4, 1)) {
+            bed.page().show(new OverlayStage("", CompletableFuture::completedFuture, Optional.empty()));
+            String[] address = bed.page().url().split("/#token=", 2);
+            HttpRequest request = HttpRequest.newBuilder(URI.create(address[0] + "/api/control"))
+                    .header("X-Starling-Token", address[1])
+                    .header("Origin", address[0])
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"command\":\"kill server\"}"))
+                    .build();
+            try (HttpClient client =
+                    HttpClient.newBuilder().version(Version.HTTP_1_1).build()) {
+                assertThat(client.send(request, BodyHandlers.ofString()).body()).contains("\"ok\":true");
+            }
+            assertThat(get(bed, "/api/scenarios")).endsWith("\"done\":[\"kill server\"]}");
+        }
+    }
+
+    @Test
     void a_lesson_of_an_overlay_is_played_where_the_testbed_was() throws Exception {
         OverlayScenario lesson =
                 OverlayScenario.parse(ScenarioLibrary.text("lesson-server").orElseThrow());

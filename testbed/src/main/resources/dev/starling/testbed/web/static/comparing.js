@@ -26,7 +26,8 @@ async function keepChosen(title) {
   const { topology, transport, world } = live.run;
   const loss = Math.round(live.conditions.loss * 1000) / 10;
   keep({
-    title: title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`,
+    title: (title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`)
+      + (way.some(hop => hop.unsure) ? ' (not all ways were seen: some hops are too few)' : ''),
     text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys(), ...live.seeds.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
     hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages,
   });

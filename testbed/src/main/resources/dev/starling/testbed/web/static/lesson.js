@@ -102,7 +102,7 @@ async function act() {
   }
   const answer = await tools.send(command);
   if (playing === now) {
-    now.done = answer.ok;
+    now.done = answer.ok !== Boolean(now.scenario.steps[now.step].refused);
     if (now.done && now.scenario.steps[now.step].show) {
       tools.show(now.scenario.steps[now.step].show);
     }
@@ -169,11 +169,12 @@ async function check() {
 
 $('caption-end').addEventListener('click', () => { playing = null; $('caption').hidden = true; });
 
-/** Where a lesson stands after these commands: whoever opens the page again goes on there. */
+/** Where a lesson stands after these commands, each with whether it was obeyed: whoever opens the page again goes on there. */
 function after(scenario, commands) {
   let step = -1;
-  for (const command of commands) {
-    step += scenario.steps[step + 1]?.do === command ? 1 : 0;
+  for (const [command, ok] of commands) {
+    const following = scenario.steps[step + 1];
+    step += following?.do === command && ok !== Boolean(following.refused) ? 1 : 0;
   }
   return { scenario, step: Math.max(0, step), done: step >= 0 };
 }
@@ -184,8 +185,8 @@ export async function begun(name, commands = []) {
   checks = [];
   $('caption').hidden = true;
   if (name) {
-    const scenario = (await load()).played;
-    playing = scenario && after(scenario, commands);
+    const { played: scenario, done = [] } = await load();
+    playing = scenario && after(scenario, [...commands, ...done.map(command => [command, true])]);
     if (playing) {
       if (scenario.lesson && !playing.done) {
         tools.show?.('network');

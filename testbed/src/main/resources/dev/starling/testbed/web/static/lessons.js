@@ -22,7 +22,7 @@ function show(view) {
 teach({ send: slowly, toast, show });
 onChange((what, messages, obeyed, event) => {
   if (what.has('all')) {
-    begun(store.run.scenario, event.asked.filter(([, , ok]) => ok).map(([, command]) => command));
+    begun(store.run.scenario, event.asked.map(([, command, ok]) => [command, Boolean(ok)]));
   }
   goesOn();
 });

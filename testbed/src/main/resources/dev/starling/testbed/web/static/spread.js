@@ -42,7 +42,7 @@ export function hopOf(number) {
   }
   const hop = followed.hops.get(number);
   if (number === followed.from || hop && by(hop)) {
-    return number === followed.from ? 'publisher' : hop.unknown ? UNKNOWN : 'hop ' + hop.hop;
+    return number === followed.from ? 'publisher' : hop.unsure ? UNKNOWN : 'hop ' + hop.hop;
   }
   if (!followed.there.has(number)) {
     return 'came later';
@@ -192,13 +192,14 @@ function isLong(now) {
 /** Of those who have it only as many as the item has counted: of the others the page has not been told yet. */
 function take(now, item, spans) {
   const byId = new Map(spans.map(span => [span.id, span]));
-  const depth = span => {
-    let hops = 0;
-    for (let each = span; byId.has(each.parent) && hops < 10_000; each = byId.get(each.parent)) {
-      hops++;
+  const wayTo = span => {
+    const way = [];
+    for (let each = span; byId.has(each.parent) && way.length < 10_000; each = byId.get(each.parent)) {
+      way.push(each);
     }
-    return hops;
+    return way;
   };
+  const unseen = span => span.name.startsWith('not seen'); // Who has it from such a one is further away than can be counted.
   const end = span => span.startNs + span.durationNs;
   const known = now.hops;
   let room = item.delivered + item.later;
@@ -207,7 +208,8 @@ function take(now, item, spans) {
     if (span.peer < 0 || room-- > 0) {
       const from = byId.get(span.parent).peer;
       const { seen = false, seenMs = Math.max(landsAt(span.peer) ?? 0, now.hops.get(from)?.seenMs ?? 0) } = known.get(span.peer) ?? {};
-      now.hops.set(span.peer, { from, hop: depth(span), sentNs: span.startNs, atNs: end(span), unknown: span.name.startsWith('not seen'), seen, seenMs });
+      const way = wayTo(span);
+      now.hops.set(span.peer, { from, hop: way.length, sentNs: span.startNs, atNs: end(span), unknown: unseen(span), unsure: way.some(unseen), seen, seenMs });
     }
   }
 }
@@ -228,7 +230,7 @@ function draw() {
   const whole = count > 0 && times.length === count;
   const deepest = d3.max(come, hop => hop.hop);
   $('spread-text').textContent = `“${item.text.slice(0, 60)}” has reached ${count} of ${item.of}`
-    + (whole ? ` after ${millis(times.at(-1))}, over ${deepest === 1 ? 'one hop' : `up to ${deepest} hops`}` : '');
+    + (whole ? ` after ${millis(times.at(-1))}, over ${deepest === 1 ? 'one hop' : `up to ${deepest} hops`}${come.some(hop => hop.unsure) ? ', as far as the ways were seen' : ''}` : '');
   $('spread-curve').replaceChildren(curve(times, item.of, d3.max(reached.slice(0, live.items.get(item.id)?.delivered), after) ?? 0));
 }
 
