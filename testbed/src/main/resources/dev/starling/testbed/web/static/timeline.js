@@ -49,10 +49,13 @@ function at(timeNs) {
   show();
 }
 
+let playedAgain = null; // Its way is shown from a moment before it began.
+
 /** The message that was on its way then, unless the chosen one was, too. */
 function follow(timeNs) {
   const chosen = live.items.get(store.message);
-  if (chosen && chosen.publishedNs <= timeNs && timeNs <= chosen.publishedNs + (chosen.max ?? 0) * 1e6 + 2e9) {
+  const leadNs = store.message === playedAgain ? BEFORE_NS : 0;
+  if (chosen && chosen.publishedNs - leadNs <= timeNs && timeNs <= chosen.publishedNs + (chosen.max ?? 0) * 1e6 + 2e9) {
     return;
   }
   const latest = [...store.items.values()].filter(item => timeNs - item.publishedNs < 20e9).reduce((best, item) => best && best.publishedNs > item.publishedNs ? best : item, null);
@@ -95,6 +98,7 @@ function begin(untilNs = Infinity) {
 
 /** The way of a message from its beginning, so slowly that eyes can follow: on sockets it takes a few milliseconds. With {@code once} the present follows. */
 export async function again(item, once = false) {
+  playedAgain = item.id;
   choose(item.id);
   const slow = (item.max ?? 100) / 1000 / WATCHED_S;
   const speeds = [...$('tl-speed').options].map(option => Number(option.value));
