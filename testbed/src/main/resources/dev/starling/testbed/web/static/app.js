@@ -279,7 +279,8 @@ document.addEventListener('keydown', event => {
     endTour();
     return;
   }
-  const typing = event.target.closest('input, textarea, select, dialog, button, summary');
+  // A dialog that was just closed may keep the focus until the next frame.
+  const typing = !event.target.closest('dialog:not([open])') && event.target.closest('input, textarea, select, dialog, button, summary');
   const harmless = !typing || typing.tagName === 'BUTTON' && event.key !== ' ';
   if (event.ctrlKey || event.metaKey || event.altKey || !harmless || !ACTIONS[event.key]) {
     return;
