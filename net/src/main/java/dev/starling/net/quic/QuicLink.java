@@ -19,6 +19,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
+import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -42,6 +43,10 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private @Nullable LinkHandler handler;
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
+    private boolean dialed;
+    /** The other side has opened its stream of {@link EndNotices}. */
+    private boolean noticing;
+
     private boolean reading = true;
     private boolean announced;
     private boolean inactive;
@@ -65,6 +70,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     /** Asks whom it serves. */
     void begin(LinkAcceptor acceptor, boolean dialed) {
+        this.dialed = dialed;
         counts().open.increment();
         keepAlive = new KeepAlive(socket.loop, channel, options().idle(), dialed);
         try {
@@ -97,6 +103,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     }
 
     // ---- what happens
+
+    /** RFC 9000 §2.1: the lowest bit of a stream's number says who has opened it. */
+    long theirFirstStream() {
+        return dialed ? 1 : 0;
+    }
 
     int bursts() {
         return socket.bursts();
@@ -174,7 +185,17 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             ReferenceCountUtil.release(message);
             return;
         }
-        present.accepted(stream);
+        if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
+            if (noticing) {
+                // The library keeps something of each that was ended, and allows another.
+                end(Fault.ABORTED, "the other side has opened a second unidirectional stream", "one is allowed");
+                return;
+            }
+            noticing = true;
+            EndNotices.read(stream, present::endsAt);
+        } else {
+            present.accepted(stream);
+        }
         context.channel().eventLoop().register(stream);
         stream.read();
     }

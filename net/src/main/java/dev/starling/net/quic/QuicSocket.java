@@ -155,6 +155,8 @@ final class QuicSocket {
                 .initialMaxStreamDataBidirectionalLocal(options.streamBytes())
                 .initialMaxStreamDataBidirectionalRemote(options.streamBytes())
                 .initialMaxStreamsBidirectional(options.inboundStreams())
+                .initialMaxStreamsUnidirectional(EndNotices.STREAMS)
+                .initialMaxStreamDataUnidirectional(EndNotices.WINDOW_BYTES)
                 .maxRecvUdpPayloadSize(RECEIVED_BYTES_MAX)
                 .maxSendUdpPayloadSize(PACKET_BYTES)
                 .activeMigration(false);

@@ -46,7 +46,14 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private boolean unwanted;
     private int thrownAway;
+    private long received;
+    /** By the other side's notice. */
+    private long length = -1;
+
     private boolean ended;
+    /** The end has come as QUIC says it, and not by a notice alone. */
+    private boolean endRead;
+
     private boolean endTold;
     private long resetCode = NO_CODE;
 
@@ -57,6 +64,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<ByteBuf> out = new ArrayDeque<>(2);
 
     private PacketSender.@Nullable Ends leaving;
+    private long sent;
     private long handedAt;
     private final long lostBefore;
     private boolean finishing;
@@ -99,13 +107,34 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         got = true;
-        if (unwanted || over) {
+        received += in.readableBytes();
+        if (length >= 0 && received > length) {
+            in.release();
+            resetCode = Math.max(0, resetCode);
+            all.news(this);
+        } else if (unwanted || over) {
             throwAway(in);
-            return;
+        } else {
+            unread += in.readableBytes();
+            came.add(in);
+            all.news(this);
         }
-        unread += in.readableBytes();
-        came.add(in);
-        all.news(this);
+        endByNotice();
+    }
+
+    /** The other side has said so many bytes, and its end. */
+    void endsAt(long bytes) {
+        if (length < 0) {
+            length = bytes;
+            endByNotice();
+        }
+    }
+
+    private void endByNotice() {
+        if (!ended && received == length) {
+            ended = true;
+            all.news(this);
+        }
     }
 
     private void throwAway(ByteBuf in) {
@@ -126,7 +155,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private boolean wants() {
-        return unread < all.options().unreadBytes() && !ended && resetCode == NO_CODE;
+        return unread < all.options().unreadBytes() && !endRead && resetCode == NO_CODE;
     }
 
     void readOn() {
@@ -150,7 +179,12 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ChannelInputShutdownReadComplete.INSTANCE) {
             ended = true;
-            all.news(this);
+            endRead = true;
+            if (over) {
+                closeIfDone();
+            } else {
+                all.news(this);
+            }
         }
     }
 
@@ -313,8 +347,21 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         endSure = true;
         holdReading(false);
         if (over) {
+            closeIfDone();
+        }
+    }
+
+    /** The library lets the other side open another stream only when it has handed out the end of this one, which may still come. */
+    private void closeIfDone() {
+        if (!endRead && channel.isActive()) {
+            channel.read();
+        } else if (timesSaid == 0 || endSure) {
             channel.close();
         }
+    }
+
+    long sentBytes() {
+        return sent;
     }
 
     /** What the library said that it takes: after the last write, or after the last packet that came while it took something. */
@@ -357,6 +404,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private void hand(ByteBuf what, boolean end) {
         int bytes = what.readableBytes();
+        sent += bytes;
         endSaid = end;
         all.handing(bytes);
         // An end goes behind what waits, which the channel's own way of ending its output would overtake.
@@ -423,10 +471,11 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             die();
         }
         if (over || (finished && ended && unread == 0)) {
-            over = true;
-            if (timesSaid == 0 || endSure) {
-                channel.close();
+            if (!over && !endRead) {
+                all.abandoned();
             }
+            over = true;
+            closeIfDone();
             all.gone(this);
             env.out(new MuxOutput.Gone(number));
         }

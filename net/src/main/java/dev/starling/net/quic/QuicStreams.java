@@ -58,6 +58,8 @@ final class QuicStreams implements Multiplexer {
     private final List<QuicStream> ends = new ArrayList<>();
 
     private final UnsureEnds unsureEnds;
+    private final EndNotices notices;
+    private final EarlyEnds earlyEnds;
     private final RepeatableEnd end = new RepeatableEnd();
 
     private boolean congested;
@@ -100,6 +102,8 @@ final class QuicStreams implements Multiplexer {
         settling = new Settling(channel);
         sendRoom = new SendRoom(channel);
         unsureEnds = new UnsureEnds(sendRoom, settling);
+        notices = new EndNotices(channel);
+        earlyEnds = new EarlyEnds(link.theirFirstStream(), options().inboundStreams());
     }
 
     QuicOptions options() {
@@ -142,6 +146,10 @@ final class QuicStreams implements Multiplexer {
     }
 
     private void say(QuicStream stream) {
+        if (stream.timesEndSaid() == 0) {
+            notices.add(stream.number, stream.sentBytes(), link.loop().nowNs());
+            link.announce();
+        }
         PacketSender.Ends waiting = link.sender()
                 .repeatedly(
                         link.remote(),
@@ -257,8 +265,20 @@ final class QuicStreams implements Multiplexer {
 
     /** The other side has opened a stream. */
     void accepted(QuicStreamChannel stream) {
-        fresh.add(prepare(stream));
+        QuicStream made = prepare(stream);
+        earlyEnds.opened(made.number).ifPresent(made::endsAt);
+        fresh.add(made);
         link.announce();
+    }
+
+    /** The other side has given notice of an end. */
+    void endsAt(long stream, long bytes) {
+        QuicStream one = all.get(stream);
+        if (one == null) {
+            earlyEnds.endsAt(stream, bytes);
+        } else {
+            one.endsAt(bytes);
+        }
     }
 
     private QuicStream prepare(QuicStreamChannel stream) {
@@ -432,6 +452,9 @@ final class QuicStreams implements Multiplexer {
         if (env.nowNs() >= unsureEnds.deadlineNs()) {
             link.afterwards(this::sayUnsure);
         }
+        if (env.nowNs() >= notices.deadlineNs()) {
+            notices.send(env.nowNs());
+        }
         while (!lingering.isEmpty() && lingering.firstEntry().getValue() <= env.nowNs()) {
             long stream = lingering.pollFirstEntry().getKey();
             use(stream, QuicStream::reset);
@@ -445,11 +468,15 @@ final class QuicStreams implements Multiplexer {
             goingAway = true;
             env.out(new MuxOutput.GoneAway());
         }
+        if (goingAway && !closed) {
+            notices.send(env.nowNs());
+        }
         if (goingAway
                 && !closed
                 && waiting == 0
                 && isUnused()
                 && unsureEnds.isEmpty()
+                && notices.isEmpty()
                 && settling.isSettled(env.nowNs())) {
             close(MuxEnd.NORMAL, "no stream is left after going away", env);
         }
@@ -491,7 +518,8 @@ final class QuicStreams implements Multiplexer {
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
         long stuck = isHolding() ? stuckNs : Env.NEVER;
-        return Math.min(stuck, Math.min(linger, Math.min(settling.deadlineNs(), unsureEnds.deadlineNs())));
+        long again = Math.min(notices.deadlineNs(), unsureEnds.deadlineNs());
+        return Math.min(Math.min(stuck, linger), Math.min(settling.deadlineNs(), again));
     }
 
     // ---- how far the bytes are

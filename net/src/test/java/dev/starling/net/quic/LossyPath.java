@@ -7,12 +7,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +35,7 @@ final class LossyPath implements AutoCloseable {
     /** Each who sends here has a socket of his own towards the other end. */
     private final Map<SocketAddress, DatagramSocket> far = new ConcurrentHashMap<>();
 
+    private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
     final AtomicInteger lost = new AtomicInteger();
     final AtomicInteger passed = new AtomicInteger();
@@ -76,6 +80,11 @@ final class LossyPath implements AutoCloseable {
         return this;
     }
 
+    /** From now on all comes back, but for copies of what was lost. */
+    void hearing() {
+        lossBack = 0;
+    }
+
     /** From now on nothing passes. */
     void cut() {
         loss = 1;
@@ -100,7 +109,7 @@ final class LossyPath implements AutoCloseable {
                             through.of(from),
                             new DatagramPacket(bytes, bytes.length, towards.of(from)),
                             losses.getAsDouble());
-                } catch (IOException closed) {
+                } catch (IOException | RejectedExecutionException closed) {
                     return;
                 }
             }
@@ -112,7 +121,11 @@ final class LossyPath implements AutoCloseable {
         synchronized (draws) {
             drop = draws.nextDouble() < share;
         }
-        if (drop) {
+        ByteBuffer bytes = ByteBuffer.wrap(packet.getData());
+        if (share == 1) {
+            neverComing.add(bytes);
+        }
+        if (drop || neverComing.contains(bytes)) {
             lost.incrementAndGet();
             return;
         }

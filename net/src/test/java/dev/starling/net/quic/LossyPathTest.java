@@ -6,7 +6,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Thousands of streams over a path that loses packets: each byte arrives, and the ends but for a few that the library forgets. */
+/** Thousands of streams over a path that loses packets: each byte arrives, and each end. */
 @Timeout(180)
 class LossyPathTest {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -42,7 +41,7 @@ class LossyPathTest {
 
     @ParameterizedTest
     @CsvSource({"0.02, 1", "0.1, 2"})
-    void each_byte_arrives_and_of_the_ends_all_but_one_in_300(double loss, long seed) throws Exception {
+    void each_byte_arrives_and_each_end(double loss, long seed) throws Exception {
         try (RealWorld world = RealWorld.open((text, cause) -> failures.add(text + ": " + cause))) {
             Peer server = world.peer(options -> options.listen("/ip4/127.0.0.1/udp/0/quic-v1"));
             server.handle("/answer", this::answer);
@@ -56,7 +55,7 @@ class LossyPathTest {
                     Thread.sleep(100);
                 }
                 assertThat(failures).isEmpty();
-                assertThat(ends).hasValueGreaterThanOrEqualTo(STREAMS - STREAMS / 300);
+                assertThat(ends).hasValue(STREAMS);
                 assertThat(path.lost).hasValueGreaterThan(STREAMS / 100);
                 System.out.printf(
                         "%d streams, %d of %d packets lost%n",
@@ -117,15 +116,10 @@ class LossyPathTest {
             stream.write(head);
             stream.write(rest);
             stream.closeWrite();
-        } catch (RuntimeException e) {
-            failures.add("the server: " + e);
-            return;
-        }
-        try {
             stream.readAll(0);
             ends.incrementAndGet();
-        } catch (PeerException forgotten) {
-            // Counted by what is missing.
+        } catch (RuntimeException e) {
+            failures.add("the server: " + e);
         }
     }
 }

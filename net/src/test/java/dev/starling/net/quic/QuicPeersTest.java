@@ -89,6 +89,9 @@ class QuicPeersTest {
     void many_streams_of_one_connection_do_not_mix() throws InterruptedException {
         server.handle("/echo", QuicPeersTest::echo);
         Connection connection = client.connect(server.addresses(), SOON);
+        // Behind so many streams, identify could run out of time on a busy machine.
+        connection.identified().await(SOON);
+        server.connections().forEach(other -> other.identified().await(SOON));
         List<Thread> all = new ArrayList<>();
         ConcurrentLinkedQueue<Integer> right = new ConcurrentLinkedQueue<>();
         for (int i = 0; i < 600; i++) {

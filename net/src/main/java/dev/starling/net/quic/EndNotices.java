@@ -1,0 +1,109 @@
+package dev.starling.net.quic;
+
+import dev.starling.core.Env;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamType;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says once more, as data, where streams have ended whose end left alone: the library may forget such an end, but never data. A notice is
+ * the number of a stream and its length, eight bytes each, on the one unidirectional stream that a Starling allows.
+ */
+final class EndNotices {
+    /** By which a Starling is known: rust-libp2p allows none, and go-libp2p five. */
+    static final int STREAMS = 1;
+
+    static final int WINDOW_BYTES = 64 << 10;
+
+    private static final int NOTICE_BYTES = 2 * Long.BYTES;
+    /** Nearly all ends arrive by themselves, so notices are gathered and leave together. */
+    private static final long GATHER_NS = 100_000_000L;
+
+    /** Is told of the other side's notices. */
+    interface Listener {
+        void endsAt(long stream, long bytes);
+    }
+
+    private final QuicChannel channel;
+    private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+    private @Nullable QuicStreamChannel stream;
+    private @Nullable ChannelFuture writing;
+    private long deadlineNs = Env.NEVER;
+
+    EndNotices(QuicChannel channel) {
+        this.channel = channel;
+    }
+
+    static void read(QuicStreamChannel theirs, Listener listener) {
+        theirs.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            private final ByteBuffer notice = ByteBuffer.allocate(NOTICE_BYTES);
+
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                ByteBuf in = (ByteBuf) message;
+                while (in.isReadable()) {
+                    if (!notice.put(in.readByte()).hasRemaining()) {
+                        listener.endsAt(notice.getLong(0), notice.getLong(Long.BYTES));
+                        notice.clear();
+                    }
+                }
+                in.release();
+            }
+
+            // Who resets it wants to give no more notices.
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                context.close();
+            }
+        });
+    }
+
+    /** Not for one who takes no notices, or has left a window of them unread. */
+    void add(long ended, long bytes, long nowNs) {
+        boolean taken = stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
+        if (taken && gathered.size() < WINDOW_BYTES) {
+            gathered.writeBytes(ByteBuffer.allocate(NOTICE_BYTES)
+                    .putLong(ended)
+                    .putLong(bytes)
+                    .array());
+            deadlineNs = Math.min(deadlineNs, nowNs + GATHER_NS);
+        }
+    }
+
+    boolean isEmpty() {
+        return gathered.size() == 0;
+    }
+
+    long deadlineNs() {
+        return deadlineNs;
+    }
+
+    /** Lets leave what was gathered, unless the notices before them still wait. */
+    void send(long nowNs) {
+        if (isEmpty()) {
+            return;
+        }
+        ChannelFuture before = writing;
+        if (before != null && !before.isDone()) {
+            deadlineNs = nowNs + GATHER_NS;
+            return;
+        }
+        if (stream == null) {
+            stream = channel.createStream(QuicStreamType.UNIDIRECTIONAL, null).getNow();
+        }
+        // There is none where the connection has ended.
+        if (stream != null) {
+            writing = stream.writeAndFlush(Unpooled.wrappedBuffer(gathered.toByteArray()));
+        }
+        gathered.reset();
+        deadlineNs = Env.NEVER;
+    }
+}
