@@ -142,6 +142,11 @@ final class RealLinks implements LinkDriver {
     }
 
     @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(Transport::dialUnnamed, address, connected, failure);
+    }
+
+    @Override
     public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
         return sockets.resolve(address, answer);
     }

@@ -13,6 +13,9 @@ import java.util.function.LongSupplier;
  * have to prove their address before anything is computed for them. On the socket's loop.
  */
 final class Doorkeeper implements QuicTokenHandler {
+    /** A sender's address may be forged: so many of an address's places go to those who have not proven it. */
+    private static final int UNPROVEN_PER_IP = 8;
+
     private final QuicOptions options;
     private final RetryTokens tokens;
     private final LongSupplier clock;
@@ -25,26 +28,32 @@ final class Doorkeeper implements QuicTokenHandler {
         this.clock = clock;
     }
 
+    /** Whoever has one address of IPv6 has its whole /64. */
+    private static IpAddress place(IpAddress ip) {
+        return ip.v4() ? ip : ip.prefix();
+    }
+
     /** Counts a handshake that has begun, until {@link #over}; false, and not counted, where there are too many. */
     boolean admits(IpAddress from) {
-        int own = byIp.getOrDefault(from, 0);
+        int own = byIp.getOrDefault(place(from), 0);
         if (handshakes >= options.handshakesMax() || own >= options.handshakesPerIp()) {
             return false;
         }
         handshakes++;
-        byIp.put(from, own + 1);
+        byIp.put(place(from), own + 1);
         return true;
     }
 
     /** A handshake that was admitted has ended, one way or another. */
     void over(IpAddress from) {
         handshakes--;
-        byIp.computeIfPresent(from, (ip, count) -> count == 1 ? null : count - 1);
+        byIp.computeIfPresent(place(from), (ip, count) -> count == 1 ? null : count - 1);
     }
 
     @Override
     public boolean writeToken(ByteBuf out, ByteBuf destinationId, InetSocketAddress from) {
-        if (handshakes < options.retryFrom()) {
+        int own = byIp.getOrDefault(place(IpAddress.of(from.getAddress().getAddress())), 0);
+        if (handshakes < options.retryFrom() && own < UNPROVEN_PER_IP) {
             return false;
         }
         byte[] id = new byte[destinationId.readableBytes()];

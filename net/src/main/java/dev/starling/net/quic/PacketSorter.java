@@ -21,6 +21,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     private static final int INITIAL_BYTES_MIN = 1200;
 
     private static final int LONG_HEADER = 0x80;
+    private static final int LONG_TYPE = 0x30;
     private static final int SHORT_ID_AT = 1;
     private static final int LONG_ID_LENGTH_AT = 5;
     private static final int LONG_ID_AT = 6;
@@ -63,7 +64,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         socket.received(in.readableBytes());
         if (isOfDialed(in)) {
             (listener == null ? context : listener).fireChannelRead(packet);
-        } else if (listener == null) {
+        } else if (listener == null || isTooSmallToBegin(in)) {
             packet.release();
         } else if (!sentAway(context, packet)) {
             context.fireChannelRead(packet);
@@ -82,6 +83,16 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         return in.getByte(at + LONG_ID_LENGTH_AT) == ID_BYTES && dialed.containsKey(in.getLong(at + LONG_ID_AT));
     }
 
+    /** RFC 9000 §14.1 and §5.2.2: an Initial packet, or one of another version, whose answer would be longer than itself. */
+    private static boolean isTooSmallToBegin(ByteBuf in) {
+        int at = in.readerIndex();
+        int length = in.readableBytes();
+        if (length == 0 || length >= INITIAL_BYTES_MIN || (in.getByte(at) & LONG_HEADER) == 0) {
+            return false;
+        }
+        return length < LONG_ID_AT || in.getInt(at + 1) != InitialPacket.VERSION_1 || (in.getByte(at) & LONG_TYPE) == 0;
+    }
+
     /**
      * A client may bring a token that another server has given it: quinn keeps them by the server's name, which rust-libp2p says is
      * the same for all. Netty drops such packets. A Retry tells the client to forget it (RFC 9000 §8.1.3).
@@ -94,13 +105,11 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
                 || tokens.holds(first.token(), packet.sender(), socket.loop.nowNs())) {
             return false;
         }
-        if (in.readableBytes() >= INITIAL_BYTES_MIN) {
-            byte[] id = new byte[ID_BYTES];
-            socket.loop.random().nextBytes(id);
-            ByteBuf out = context.alloc().directBuffer();
-            tokens.retry(out, first, id, packet.sender(), socket.loop.nowNs());
-            context.writeAndFlush(new DatagramPacket(out, packet.sender()));
-        }
+        byte[] id = new byte[ID_BYTES];
+        socket.loop.random().nextBytes(id);
+        ByteBuf out = context.alloc().directBuffer();
+        tokens.retry(out, first, id, packet.sender(), socket.loop.nowNs());
+        context.writeAndFlush(new DatagramPacket(out, packet.sender()));
         packet.release();
         return true;
     }

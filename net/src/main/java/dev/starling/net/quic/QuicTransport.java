@@ -19,6 +19,7 @@ import io.netty.handler.codec.quic.Quic;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final Map<SocketProtocolFamily, QuicSocket> dialing = new EnumMap<>(SocketProtocolFamily.class);
 
     private @Nullable QuicTls tls;
+    /** With a key of its own, which is made when it is first needed. */
+    private @Nullable QuicTransport unnamed;
+
     private boolean closed;
 
     private QuicTransport(SocketLinks links, Identity identity, QuicOptions options) {
@@ -210,6 +214,21 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return dial(address, connected, failure, to -> from(to, false));
     }
 
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return unnamed().dialFromAnyPort(address, connected, failure);
+    }
+
+    private synchronized QuicTransport unnamed() {
+        if (closed) {
+            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+        }
+        if (unnamed == null) {
+            unnamed = new QuicTransport(links, Identity.generate(new SecureRandom()), options);
+        }
+        return unnamed;
+    }
+
     /** The socket lasts as long as the connection. */
     @Override
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
@@ -321,10 +340,15 @@ public final class QuicTransport implements Transport, AutoCloseable {
     @Override
     public void close() {
         List<QuicSocket> last;
+        QuicTransport other;
         synchronized (this) {
             closed = true;
             last = List.copyOf(sockets);
             sockets.clear();
+            other = unnamed;
+        }
+        if (other != null) {
+            other.close();
         }
         last.forEach(socket -> socket.loop.io().submit(socket::abortAll).awaitUninterruptibly());
         last.forEach(socket -> socket.channel.close().awaitUninterruptibly());

@@ -57,4 +57,9 @@ public interface Transport {
     default Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
+
+    /** As {@link #dialFromAnyPort}; a transport that brings its own security shows a key that is not this peer's. */
+    default Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dialFromAnyPort(address, connected, failure);
+    }
 }

@@ -72,6 +72,11 @@ record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
         return links.dialFromAnyPort(address, connected, failure);
     }
 
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialUnnamed(address, connected, failure);
+    }
+
     private LinkHandler held(Link link, LinkAcceptor acceptor) {
         DelayedLink held = new DelayedLink(link, delay);
         held.serve(acceptor.accepted(held));

@@ -105,6 +105,7 @@ public final class StreamHost implements AutoCloseable {
         PeerStore store = options.set().store();
         if (store != null) {
             swarm.restore(store.book());
+            door.book(links::approachedBefore);
         }
         // Who does not listen has a record too, an empty one: others hold it against older ones.
         links.home().execute(() -> self.addresses(List.of(), links.home().epochMs()));

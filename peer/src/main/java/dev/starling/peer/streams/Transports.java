@@ -16,6 +16,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.streams.known.Recent;
+import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,12 @@ final class Transports implements LinkDriver {
                 .ifPresent(ip -> approached.put(ip, true));
     }
 
+    /** Routers do not know that a host has begun anew: they let in whom it has sent to before, for as long as those keep coming. */
+    void approachedBefore(PeerBook restored) {
+        long nowNs = home().nowNs();
+        restored.peers().forEach(peer -> restored.addresses(peer, nowNs).forEach(this::approach));
+    }
+
     /** Whether a router that lets in only those who were sent to may let this address in. */
     boolean hasApproached(IpAddress ip) {
         return approached.get(ip) != null;
@@ -202,6 +209,11 @@ final class Transports implements LinkDriver {
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialUnnamed(address, connected, failure);
     }
 
     @Override

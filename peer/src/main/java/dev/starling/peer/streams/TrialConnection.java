@@ -50,7 +50,7 @@ final class TrialConnection implements ConnectionFate {
             return;
         }
         end.at(home.nowNs() + timeout.toNanos());
-        dialing = links.dialFromAnyPort(address, this::arrived, (code, reason) -> {
+        dialing = links.dialUnnamed(address, this::arrived, (code, reason) -> {
             shares.giveBack(number);
             fail(reason);
         });
@@ -97,7 +97,11 @@ final class TrialConnection implements ConnectionFate {
     @Override
     public void secured(HostedConnection made) {
         home.execute(() -> {
-            if (!answered) {
+            // A transport that brings its own security has compared the peer with nobody.
+            if (!made.remote().equals(peer)) {
+                made.close();
+                fail("another peer answers there, " + made.remote());
+            } else if (!answered) {
                 answered = true;
                 answer.connected(made);
             }
