@@ -23,6 +23,7 @@ import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayStatus;
 import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,9 @@ public final class RelayService implements HostProtocol {
     /** As go weighs them: such a connection goes after others, and goes. */
     private static final int WEIGHT = 10;
 
+    /** js-libp2p dials back in its own name (AutoNAT), and closes that connection when it has said a number. */
+    private static final long VISIT_NS = 5 * SECOND;
+
     private static final String TAG = "reserved";
 
     private final RelayLimits limits;
@@ -53,6 +57,9 @@ public final class RelayService implements HostProtocol {
 
     private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
+    /** The numbers of connections that may be such visits: they are young, and no place was asked for on them. */
+    private final Set<Long> visits = ConcurrentHashMap.newKeySet();
+
     private final Witness witness;
     private volatile @Nullable ProtocolHost host;
 
@@ -100,6 +107,24 @@ public final class RelayService implements HostProtocol {
     @Override
     public void end() {
         witness.end();
+    }
+
+    @Override
+    public void opened(HostConnection connection) {
+        if (!connection.outbound()) {
+            long number = connection.number();
+            visits.add(number);
+            LinkLoop loop = connection.loop();
+            loop.timer(() -> visits.remove(number)).at(loop.nowNs() + VISIT_NS);
+        }
+    }
+
+    /** The youngest that is there to stay: whoever has come again may have lost the way by which he came before. */
+    private Optional<HostConnection> wayTo(PeerId peer) {
+        return host().connections().stream()
+                .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
+                .max(Comparator.comparing((HostConnection one) -> !visits.contains(one.number()))
+                        .thenComparingLong(HostConnection::number));
     }
 
     @Override
@@ -177,6 +202,7 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             host().count("relay-reserved");
+            visits.remove(connection.number());
             // Whoever is reached by way of us is cut off when there are too many connections and this one goes.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
@@ -213,10 +239,7 @@ public final class RelayService implements HostProtocol {
                 begun.endOver();
                 return;
             }
-            Optional<HostConnection> to = host().connections().stream()
-                    .filter(one -> one.remote().equals(wanted) && !one.relayed() && one.isOpen())
-                    // Whoever has come again may have lost the way by which he came before.
-                    .reduce((older, younger) -> younger);
+            Optional<HostConnection> to = wayTo(wanted);
             if (to.isEmpty()) {
                 begun.endOver();
                 refuse(RelayStatus.NO_RESERVATION);

@@ -173,4 +173,27 @@ final class RelayLimitTest {
         assertThat(pair.there.limit()).isEmpty();
         assertThat(pair.back.limit()).isEmpty();
     }
+
+    @Test
+    void the_milliseconds_of_js_libp2p_are_not_taken_for_seconds() {
+        RelayLimit limit = pair(new CircuitLimit(120_000, 0)).there.limit().orElseThrow();
+        assertThat(limit.timeLeft().orElseThrow()).isBetween(Duration.ofSeconds(110), Duration.ofSeconds(120));
+        RelayLimit day = pair(new CircuitLimit(86_400, 0)).there.limit().orElseThrow();
+        assertThat(day.timeLeft().orElseThrow()).isGreaterThan(Duration.ofHours(23));
+    }
+
+    @Test
+    void whose_answer_does_not_fit_resets_the_stream_and_the_asker_is_told_of_the_limit() {
+        Pair pair = pair(new CircuitLimit(120, 100_000));
+        pair.called.handle("/echo/1", stream -> {
+            try {
+                stream.write(stream.readExactly(60_000));
+            } catch (PeerException limited) {
+                stream.reset();
+            }
+        });
+        Stream stream = pair.there.open("/echo/1");
+        stream.write(new byte[60_000]);
+        assertThatThrownBy(() -> stream.readExactly(1)).hasMessageContainingAll("reset", "120 s and 100000 bytes");
+    }
 }

@@ -9,6 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostConnection;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -158,5 +159,23 @@ final class RelayTest {
         world.run(Duration.ofMinutes(1));
         first.close();
         assertThat(world.runUntil(() -> relayed(second), Duration.ofMinutes(6))).isTrue();
+    }
+
+    /** As js-libp2p does when the relay has asked it whether strangers reach it. */
+    @Test
+    void a_call_does_not_go_by_a_connection_that_the_called_has_made_for_a_moment() {
+        Peer relay = relay(FREE);
+        Peer one = atHome(relay);
+        Peer two = atHome(relay);
+        untilReachable(one, two);
+        world.run(Duration.ofSeconds(10));
+        Connection visit = one.connectAnew(relay.addresses(), SOON);
+        world.run(Duration.ofMillis(500));
+        String there = relay.addresses().getFirst() + "/p2p-circuit/p2p/" + one.peerId();
+        Connection call = two.connect(List.of(Multiaddr.parse(there)), SOON);
+        HostConnection ended = (HostConnection) visit;
+        ended.loop().execute(() -> ended.abort("closed", "the number was said"));
+        world.run(Duration.ofSeconds(1));
+        assertThat(call.ping(SOON)).isPositive();
     }
 }

@@ -17,6 +17,8 @@ import java.util.OptionalLong;
  */
 public final class Ration implements RelayLimit {
     private static final long SECOND = 1_000_000_000L;
+    private static final long SECOND_MS = 1000;
+    private static final long MINUTE_MS = 60 * SECOND_MS;
     /** A limit beyond it is as good as none, and would overflow. */
     private static final long SECONDS_MAX = Integer.MAX_VALUE;
     /** What is written last has to get there, and so has the end of its stream. */
@@ -47,11 +49,16 @@ public final class Ration implements RelayLimit {
 
     /** The relay has said what it grants. On the loop. */
     public void grant(CircuitLimit granted) {
-        CircuitLimit sane = new CircuitLimit(Math.min(granted.seconds(), SECONDS_MAX), granted.bytes());
+        CircuitLimit sane = new CircuitLimit(seconds(granted.seconds()), granted.bytes());
         if (!sane.equals(limit)) {
             limit = sane;
             warning.at(sane.seconds() == 0 ? Env.NEVER : beganNs + sane.seconds() * SECOND / 4 * 3);
         }
+    }
+
+    /** The relay of js-libp2p writes milliseconds there, 120,000 by default. Whole thousands from a minute's on are taken for that. */
+    private static long seconds(long told) {
+        return Math.min(told >= MINUTE_MS && told % SECOND_MS == 0 ? told / SECOND_MS : told, SECONDS_MAX);
     }
 
     /** Whether there is a limit at all. */

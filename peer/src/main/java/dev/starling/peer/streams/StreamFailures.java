@@ -3,6 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.mux.ErrorCodes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
+import dev.starling.peer.protocol.Ration;
 import dev.starling.swarm.ConnectionOutput.WasReset;
 import java.time.Duration;
 
@@ -16,7 +17,11 @@ final class StreamFailures {
             return new PeerException(
                     Code.PROTOCOL, stream.connection().remote() + " does not speak " + stream.protocol());
         }
-        return new PeerException(Code.RESET, "the stream for " + stream.protocol() + " " + why(code));
+        // Who is refused a write at a relay's limit has no other way to say so.
+        String limit = stream.connection().limit().orElse(null) instanceof Ration ration
+                ? "; " + ration.text() + ", which may be the reason"
+                : "";
+        return new PeerException(Code.RESET, "the stream for " + stream.protocol() + " " + why(code) + limit);
     }
 
     private static String why(String code) {
