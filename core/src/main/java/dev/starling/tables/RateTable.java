@@ -114,6 +114,14 @@ public final class RateTable<K> {
         return slot == null ? 0 : slot.bucket.nextNs(count);
     }
 
+    /** Its bucket is full again. */
+    public void forget(K key) {
+        Slot<K> slot = slots.remove(key);
+        if (slot != null) {
+            full.remove(slot);
+        }
+    }
+
     /** Keys remembered. */
     public int size() {
         return slots.size();

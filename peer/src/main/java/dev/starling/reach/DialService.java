@@ -18,6 +18,7 @@ import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peerstore.PeerBook;
 import dev.starling.tables.RateTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,12 +46,13 @@ final class DialService implements HostProtocol {
     private static final int OF_PEER = 12;
     private static final int OF_ALL = 60;
     private static final int PEERS_MAX = 1024;
-    /** What is below belongs to services of machines, not to peers. */
-    private static final int LOWEST_PORT = 1024;
+    /** Of all, those that lead elsewhere than to the asker. */
+    private static final int ELSEWHERE = 12;
 
     private volatile @Nullable ProtocolHost host;
     private final RateTable<PeerId> ofPeers = new RateTable<>(OF_PEER, MINUTE_NS, OF_PEER, PEERS_MAX);
     private final RateTable<String> ofAll = new RateTable<>(OF_ALL, MINUTE_NS, OF_ALL, 1);
+    private final RateTable<String> elsewhere = new RateTable<>(ELSEWHERE, MINUTE_NS, ELSEWHERE, 1);
 
     private ProtocolHost host() {
         ProtocolHost present = host;
@@ -84,9 +86,9 @@ final class DialService implements HostProtocol {
         return address.endpoint().map(Endpoint::ip);
     }
 
-    private static boolean mayBeDialed(Multiaddr address) {
-        int port = address.endpoint().map(Endpoint::port).orElse(0);
-        return SeenAddresses.isPublic(address) && (port >= LOWEST_PORT || port == 443 || port == 80);
+    private static boolean mayBeDialed(Multiaddr address, HostConnection asker) {
+        Optional<IpAddress> teller = ip(asker.remoteAddress()).or(() -> PeerBook.ANYBODY);
+        return SeenAddresses.isPublic(address) && PeerBook.acceptable(address, teller);
     }
 
     /** Without a way into its family, a dial that fails would say nothing of the address. */
@@ -101,13 +103,31 @@ final class DialService implements HostProtocol {
     // ---- version 2
 
     private StreamUse<?> second(HostConnection connection) {
-        Optional<IpAddress> seen = ip(connection.remoteAddress());
-        DialServer server = new DialServer(
-                refuses(connection),
-                address -> !mayBeDialed(address) || !host().dials(address) || !hasFamily(address)
-                        ? DialServer.Opinion.PASS
-                        : ip(address).equals(seen) ? DialServer.Opinion.DIAL : DialServer.Opinion.DIAL_FOR_DATA);
+        DialServer server = new DialServer(refuses(connection), address -> opinion(address, connection));
         return new StreamUse<>(server, new Order(connection));
+    }
+
+    private DialServer.Opinion opinion(Multiaddr address, HostConnection asker) {
+        if (!mayBeDialed(address, asker) || !host().dials(address) || !hasFamily(address)) {
+            return DialServer.Opinion.PASS;
+        }
+        if (ip(address).equals(ip(asker.remoteAddress()))) {
+            return DialServer.Opinion.DIAL;
+        }
+        return mayGoElsewhere(asker.loop().nowNs()) ? DialServer.Opinion.DIAL_FOR_DATA : DialServer.Opinion.PASS;
+    }
+
+    private synchronized boolean mayGoElsewhere(long nowNs) {
+        boolean may = elsewhere.has("", 1, nowNs);
+        if (!may) {
+            host().count("autonat-refused");
+        }
+        return may;
+    }
+
+    /** Only when it is paid for: who asks and does not pay takes nothing from others. */
+    private synchronized void goesElsewhere(long nowNs) {
+        elsewhere.take("", 1, nowNs);
     }
 
     private final class Order implements StreamUse.Result<DialOrder> {
@@ -125,6 +145,9 @@ final class DialService implements HostProtocol {
 
         @Override
         public void ready(DialOrder order) {
+            if (!ip(order.address()).equals(ip(connection.remoteAddress()))) {
+                goesElsewhere(connection.loop().nowNs());
+            }
             host().tryOut(connection.remote(), order.address(), DIAL_WITHIN, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
@@ -223,7 +246,7 @@ final class DialService implements HostProtocol {
         @Override
         public void ready(List<Multiaddr> addresses) {
             Deque<Multiaddr> left = new ArrayDeque<>(meant(connection.remoteAddress(), addresses).stream()
-                    .filter(address -> !refused && mayBeDialed(address))
+                    .filter(address -> !refused && mayBeDialed(address, connection))
                     .filter(host()::dials)
                     .limit(DIALS_MAX)
                     .toList());

@@ -44,6 +44,7 @@ final class HolePuncher implements HostProtocol {
     private static final int ADDRESSES_MAX = 8;
     private static final int PORT_MIN = 1024;
 
+    private final NamedPlaces places = new NamedPlaces();
     private final SeenAddresses seen;
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
@@ -98,8 +99,13 @@ final class HolePuncher implements HostProtocol {
         return new StreamUse<>(PunchTalk.answering(welcome ? offered : List.of()), new StreamUse.Result<PunchPlan>() {
             @Override
             public void ready(PunchPlan plan) {
-                List<Multiaddr> to = worthDialing(plan.addresses(), connection);
-                if (welcome && !to.isEmpty() && answering.add(peer)) {
+                if (!welcome || !answering.add(peer)) {
+                    return;
+                }
+                List<Multiaddr> to = toBeDialed(plan.addresses(), connection);
+                if (to.isEmpty()) {
+                    answering.remove(peer);
+                } else {
                     host().home().execute(() -> paths.meets(peer, /* sprayed= */ false));
                     host().connectDirectly(peer, to, true, PUNCHED_WITHIN, new Told(peer));
                 }
@@ -132,6 +138,24 @@ final class HolePuncher implements HostProtocol {
                 .distinct()
                 .limit(ADDRESSES_MAX)
                 .toList();
+    }
+
+    /** From any thread. */
+    private List<Multiaddr> toBeDialed(List<Multiaddr> told, HostConnection by) {
+        List<Multiaddr> worth = worthDialing(told, by);
+        List<Multiaddr> may = places.take(worth, by.loop().nowNs());
+        if (may.size() < worth.size()) {
+            host().count("punch-place-spared");
+        }
+        return may;
+    }
+
+    /** On the connection's loop. */
+    @Override
+    public void opened(HostConnection connection) {
+        if (!connection.relayed()) {
+            places.answered(connection.remoteAddress());
+        }
     }
 
     private final class Told implements ProtocolHost.Answer {
@@ -167,8 +191,9 @@ final class HolePuncher implements HostProtocol {
             return;
         }
         trying.put(connection.remote(), connection.number());
-        List<Multiaddr> open = worthDialing(said.message().listenAddresses(), connection);
-        if (open.isEmpty() || done(connection)) {
+        List<Multiaddr> open =
+                done(connection) ? List.of() : toBeDialed(said.message().listenAddresses(), connection);
+        if (open.isEmpty()) {
             punch(connection, 1);
             return;
         }
@@ -241,8 +266,7 @@ final class HolePuncher implements HostProtocol {
             agreed = true;
             host().home().execute(() -> {
                 LinkLoop home = host().home();
-                home.timer(() -> meet(worthDialing(plan.addresses(), connection)))
-                        .at(home.nowNs() + plan.waitNs());
+                home.timer(() -> meet(toBeDialed(plan.addresses(), connection))).at(home.nowNs() + plan.waitNs());
             });
         }
 

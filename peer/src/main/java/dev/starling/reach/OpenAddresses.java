@@ -112,6 +112,7 @@ final class OpenAddresses implements HostProtocol {
     private final Set<Multiaddr> proven = new HashSet<>();
 
     private volatile List<Multiaddr> doubtful = List.of();
+    private volatile List<Multiaddr> reached = List.of();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
     private LinkLoop.@Nullable Timer next;
@@ -236,6 +237,11 @@ final class OpenAddresses implements HostProtocol {
     /** Those that are told, though only peers that we had dialed have reached them so far. From any thread. */
     List<Multiaddr> doubtful() {
         return doubtful;
+    }
+
+    /** Those at which somebody has dialed us back. From any thread. */
+    List<Multiaddr> reached() {
+        return reached;
     }
 
     /** Somebody to whom nothing had gone has come in there. */
@@ -424,6 +430,7 @@ final class OpenAddresses implements HostProtocol {
                 .toList();
         host().reachedAt("seen", told);
         doubtful = tried.keySet().stream().filter(this::isDoubtful).toList();
+        reached = tried.keySet().stream().filter(this::isOpen).toList();
         changed.run();
         watchers.forEach(Runnable::run);
     }

@@ -69,6 +69,14 @@ public final class Reach {
                 .orElse(List.of());
     }
 
+    /** Those addresses of a peer, without its id, at which others have dialed it back; also those that its user has announced. */
+    public static List<Multiaddr> reached(Peer peer) {
+        return ProtocolHost.of(peer)
+                .joined(OpenAddresses.class)
+                .map(OpenAddresses::reached)
+                .orElse(List.of());
+    }
+
     /** Where the relays that a peer is connected with answer STUN, as far as they have told. */
     public static List<Endpoint> reflectors(Peer peer) {
         return ProtocolHost.of(peer).joined(Ways.class).map(Ways::reflectors).orElse(List.of());

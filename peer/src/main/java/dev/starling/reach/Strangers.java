@@ -45,6 +45,10 @@ final class Strangers implements HostProtocol {
     private boolean planned;
     /** In this round. */
     private final Set<PeerId> asked = new HashSet<>();
+
+    private long roundEndsNs;
+    /** How often somebody was asked: each doubtful address has its turn. */
+    private int questions;
     /** Made to ask, until the other side has said what it speaks. */
     private @Nullable HostConnection visit;
 
@@ -105,11 +109,15 @@ final class Strangers implements HostProtocol {
     private void due() {
         planned = false;
         visit = null;
+        long nowNs = host().home().nowNs();
+        if (asked.isEmpty() || nowNs >= roundEndsNs) {
+            asked.clear();
+            roundEndsNs = nowNs + ROUND_NS;
+        }
         if (open.doubtful().isEmpty()) {
             asked.clear();
         } else if (asked.size() >= ASKED_MAX) {
-            asked.clear();
-            plan(ROUND_NS);
+            plan(roundEndsNs - nowNs);
         } else {
             plan(PAUSE_NS);
             host().book(this::visitOne);
@@ -149,7 +157,10 @@ final class Strangers implements HostProtocol {
             return;
         }
         visit = null;
-        open.doubtful().stream().findFirst().ifPresent(address -> ask(connection, address));
+        List<Multiaddr> doubtful = open.doubtful();
+        if (!doubtful.isEmpty()) {
+            ask(connection, doubtful.get(Math.floorMod(questions++, doubtful.size())));
+        }
     }
 
     /** That it comes is the proof, so the number is not looked at. */

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
@@ -202,5 +203,28 @@ final class OpenAddressesTest {
         assertThat(peer.status().counters())
                 .containsKey("host.reach-not-tried")
                 .doesNotContainKey("host.reach-unreachable");
+    }
+
+    @Test
+    void who_is_still_let_in_after_a_restart_is_no_stranger() {
+        Peer old = open();
+        MemoryStore store = new MemoryStore();
+        Peer peer = world.nextNat(NatKind.ARC)
+                .peer(options ->
+                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").store(store));
+        peer.connect(old.addresses(), SOON).identified().await(SOON);
+        Peer again = world.restart(world.leave(peer));
+        world.run(Duration.ofMillis(1));
+        Endpoint from = old.addresses().getFirst().endpoint().orElseThrow();
+        assertThat(ProtocolHost.of(again).hasApproached(from.ip())).isTrue();
+    }
+
+    @Test
+    void an_address_at_which_others_get_in_is_known_as_reached() {
+        Peer server = open();
+        Peer first = behind(NatKind.FULL, List.of(server));
+        assertThat(world.runUntil(() -> !outer(first).isEmpty(), SOON)).isTrue();
+        Multiaddr there = outer(first).getFirst().withoutPeerId().orElseThrow();
+        assertThat(Reach.reached(first)).containsExactly(there);
     }
 }
