@@ -157,6 +157,10 @@ public final class HostCommand extends CliCommand {
         if (topics.contains("")) {
             throw usage("--topic is empty; say the topic's NAME");
         }
+        if (!announced.isEmpty() && listen.isEmpty()) {
+            console.note("--announce without --listen: this host listens at a port of chance, to which "
+                    + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
+        }
         WebFiles files = new WebFiles(certificate, certificateKey, settings.trust);
         HostEvents events = new HostEvents(console);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
@@ -169,6 +173,12 @@ public final class HostCommand extends CliCommand {
                 });
                 events) {
             Peer peer = session.peer();
+            for (Multiaddr address : announced) {
+                if (!address.peerId().orElse(peer.peerId()).equals(peer.peerId())) {
+                    throw usage("--announce " + address + " names another peer than this one, " + peer.peerId()
+                            + "; leave out /p2p/…, or give that peer's --key");
+                }
+            }
             if (echo) {
                 peer.handle(ECHO, HostCommand::echo);
             }

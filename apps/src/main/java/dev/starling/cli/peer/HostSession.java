@@ -35,6 +35,9 @@ public final class HostSession implements AutoCloseable {
     /** And where they say what to do. */
     private static final List<String> ADVISED = List.of("--bootstrap", "peers to begin with");
 
+    /** What fails sooner was refused, and less time is not worth another attempt. */
+    private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
+
     private final Shell shell;
     private final Stop stop;
     private final World world;
@@ -133,7 +136,7 @@ public final class HostSession implements AutoCloseable {
         }
         Duration began = world.elapsed();
         try {
-            Connection connection = await("connect", () -> peer.connect(List.of(address), settings.timeout));
+            Connection connection = await("connect", () -> persistently(address, settings.timeout));
             return new Reached(connection, world.elapsed().minus(began));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
@@ -144,6 +147,27 @@ public final class HostSession implements AutoCloseable {
         } finally {
             if (told) {
                 Console.write(shell, Progress.CLEAR);
+            }
+        }
+    }
+
+    /** An attempt has a time of its own, after which another is made while there is time for the whole. */
+    private Connection persistently(Multiaddr address, Duration timeout) {
+        Duration end = world.elapsed().plus(timeout);
+        PeerException late = null;
+        for (Duration left = timeout; ; left = end.minus(world.elapsed())) {
+            Duration began = world.elapsed();
+            try {
+                return peer.connect(List.of(address), left);
+            } catch (PeerException e) {
+                boolean waited = world.elapsed().minus(began).compareTo(ATTEMPT_MIN) >= 0;
+                if (!waited || e.code() != PeerException.Code.UNREACHABLE) {
+                    throw late == null || e.code() != PeerException.Code.UNREACHABLE ? e : late;
+                }
+                if (end.minus(world.elapsed()).compareTo(ATTEMPT_MIN) < 0) {
+                    throw e;
+                }
+                late = e;
             }
         }
     }

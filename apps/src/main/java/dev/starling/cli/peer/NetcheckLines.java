@@ -36,7 +36,7 @@ record NetcheckLines(
                 .with("confidence", word(report.confidence()))
                 .with("udp", report.udp())
                 .with("mapping", report.mapping().map(NetcheckLines::word).orElse(UNKNOWN))
-                .with("filtering", report.filtering().map(NetcheckLines::word).orElse(UNKNOWN))
+                .with("filtering", filtering().map(NetcheckLines::word).orElse(UNKNOWN))
                 .with("allocation", report.allocation().map(NetcheckLines::word).orElse(UNKNOWN));
         report.allocation().ifPresent(allocation -> numbers(line, allocation));
         if (report.hairpin().isPresent()) {
@@ -54,6 +54,23 @@ record NetcheckLines(
             seconds(line, "lifetimeLessThanS", lifetime.flatMap(Lifetime::lessThan));
         }
         return line;
+    }
+
+    /** A reflector with one address answers from another port, and never as a stranger. */
+    private boolean strangersUntried() {
+        return report.confidence() == NatReport.Confidence.LOW
+                && report.filtering().equals(Optional.of(Filtering.ADDRESS_DEPENDENT));
+    }
+
+    private Optional<Filtering> filtering() {
+        return strangersUntried() ? Optional.empty() : report.filtering();
+    }
+
+    private String meaning() {
+        if (report.kind() == Kind.ARC && strangersUntried()) {
+            return "Or one that lets everybody in (full). Direct connections work with everybody when both sides begin at the same moment.";
+        }
+        return meaning(report.kind());
     }
 
     private static void numbers(JsonLine line, Allocation allocation) {
@@ -96,14 +113,19 @@ record NetcheckLines(
                 && report.addresses().stream().allMatch(ip -> ip.isPrivate() || ip.isLoopback());
         lines.add(paint.strong((near ? "No NAT on the way to the reflectors" : name(report.kind())) + " ("
                 + report.kind().word() + ")"));
-        lines.add(near ? "They are in the same network: ask some on the internet, too." : meaning(report.kind()));
+        lines.add(near ? "They are in the same network: ask some on the internet, too." : meaning());
         lines.add("");
         if (report.udp()) {
             lines.add("seen from outside  " + String.join(", ", addresses()));
             lines.add("outer endpoint     "
                     + report.mapping().map(NetcheckLines::said).orElse(UNKNOWN));
             lines.add("lets in            "
-                    + report.filtering().map(NetcheckLines::said).orElse("unknown: no reflector could test it"));
+                    + filtering()
+                            .map(NetcheckLines::said)
+                            .orElse(
+                                    strangersUntried()
+                                            ? "other ports of addresses that were sent to; of strangers it is not known"
+                                            : "unknown: no reflector could test it"));
             lines.add("outer ports        "
                     + report.allocation().map(NetcheckLines::said).orElse(UNKNOWN));
             lines.add("hairpin            "

@@ -6,6 +6,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.reach.Paths;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -43,12 +44,12 @@ final class PathWatch {
 
     /** The best connection that there is now with whom this one is. */
     Connection best(Connection first) {
-        if (!first.relayed()) {
+        if (!first.relayed() && first.isOpen()) {
             return first;
         }
         return session.peer().connections().stream()
-                .filter(one -> one.remote().equals(first.remote()) && !one.relayed() && one.isOpen())
-                .findFirst()
+                .filter(one -> one.remote().equals(first.remote()) && one.isOpen())
+                .min(Comparator.comparing(Connection::relayed))
                 .orElse(first);
     }
 
@@ -72,6 +73,9 @@ final class PathWatch {
         Duration since = direct.get(first.remote());
         if (!relayed.containsKey(first.remote())) {
             return "";
+        }
+        if (since != null && best(first).relayed()) {
+            return " by way of a relay; the direct way that was found has gone";
         }
         return since == null
                 ? " by way of a relay"

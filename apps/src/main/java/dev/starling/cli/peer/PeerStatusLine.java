@@ -12,6 +12,7 @@ import dev.starling.reach.Paths;
 import dev.starling.reach.Reach;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What a running command says of its peer when {@code starling status} asks. */
 final class PeerStatusLine {
@@ -28,7 +29,11 @@ final class PeerStatusLine {
     }
 
     String text() {
-        List<Multiaddr> addresses = peer.addresses();
+        List<Multiaddr> addresses = Stream.concat(
+                        peer.addresses().stream(),
+                        Reach.reached(peer).stream().map(address -> address.withPeerId(peer.peerId())))
+                .distinct()
+                .toList();
         PeerStatus status = peer.status();
         return JsonLine.event("status")
                 .with("command", command)

@@ -125,7 +125,8 @@ public final class PingCommand extends CliCommand {
             } catch (PeerException e) {
                 String reason = String.valueOf(e.getMessage());
                 lost(tally.sent, reason, console);
-                if (e.code() == PeerException.Code.PROTOCOL || !connection.isOpen()) {
+                if (e.code() == PeerException.Code.PROTOCOL
+                        || !paths.best(first).isOpen()) {
                     return reason;
                 }
             }

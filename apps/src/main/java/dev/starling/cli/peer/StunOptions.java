@@ -66,6 +66,10 @@ final class StunOptions {
             sockets.add(each);
             sockets.add(new Endpoint(each.ip(), each.port() == 0 ? 0 : each.port() + 1));
         }
+        if (seed.port() != 0 && sockets.contains(seed)) {
+            throw command.usage("the seed's port " + seed.port() + " is one of the two at which it answers STUN;"
+                    + " choose another with --listen, or with --stun-listen");
+        }
         return sockets;
     }
 

@@ -273,7 +273,11 @@ class HostCommandsTest {
         assertThat(addresses).as("where it listens").hasSize(1);
         Result told = Cli.run("identify", (String) addresses.getFirst());
         assertThat(told.out()).contains(outside);
-        behindNat.stop();
+        assertThat(behindNat.stop().err()).contains("--announce without --listen");
+        Result another =
+                Cli.run("host", "--announce", outside + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq");
+        assertThat(another.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(another.err()).contains("names another peer");
         failed(Cli.run("host", "--announce", "/ip4/0.0.0.0/tcp/4001"), "cannot announce", "nobody can be reached");
         failed(Cli.run("host", "--announce", "/dns/me.example/tcp/0"), "cannot announce", "nobody can be reached");
     }

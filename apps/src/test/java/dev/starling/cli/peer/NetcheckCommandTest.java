@@ -53,7 +53,7 @@ class NetcheckCommandTest {
                 .containsEntry("event", "netcheck")
                 .containsEntry("kind", "open")
                 .containsEntry("udp", true)
-                .containsEntry("filtering", "address-dependent")
+                .containsEntry("filtering", "unknown")
                 .containsEntry("allocation", "preserved")
                 .containsEntry("hairpin", true)
                 .containsEntry("addresses", List.of("127.0.0.1"))
@@ -152,5 +152,12 @@ class NetcheckCommandTest {
         assertThat(new NetcheckCommand.Reflector().convert("192.0.2.7").text()).isEqualTo("192.0.2.7:3478");
         assertThat(new NetcheckCommand.Reflector().convert("192.0.2.7:9").text())
                 .isEqualTo("192.0.2.7:9");
+    }
+
+    @Test
+    void a_seed_at_the_port_of_its_own_stun_server_is_told_so() {
+        Result result = Cli.run("seed", "--listen", "127.0.0.1:3478", "--stun");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("3478 is one of the two at which it answers STUN");
     }
 }
