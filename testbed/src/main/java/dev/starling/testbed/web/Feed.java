@@ -129,6 +129,7 @@ final class Feed implements AutoCloseable {
     }
 
     private void run() {
+        long costNs = 0;
         try {
             while (!closed) {
                 long beganNs = System.nanoTime();
@@ -137,7 +138,9 @@ final class Feed implements AutoCloseable {
                     continue;
                 }
                 long tookNs = System.nanoTime() - beganNs;
-                TimeUnit.NANOSECONDS.sleep(Math.max(PERIOD_NS - tookNs, IDLE_SHARE * tookNs));
+                // One telling that was held up by other programs is not to silence the page for seconds.
+                costNs = Math.min(tookNs, 2 * costNs + PERIOD_NS / IDLE_SHARE);
+                TimeUnit.NANOSECONDS.sleep(Math.max(PERIOD_NS - tookNs, IDLE_SHARE * costNs));
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

@@ -90,6 +90,7 @@ function cut() {
 
 /** One's own cut is to cross the line of a peer at that time. */
 function bend(number, timeNs) {
+  cut(); // One's own begins when it is first asked for.
   own.at.set(number, timeNs);
   dirty = true;
 }

@@ -77,6 +77,8 @@ export function now() {
 export function play() {
   if (playing) {
     playing = null;
+    // Counts and texts follow the time only now and then while it plays.
+    at(store.timeNs);
     remember();
     show();
     return;
