@@ -229,11 +229,13 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
   const pages = []
   for (let i = 0; i < PAGES; i++) pages.push(await page(serving[i % 5].url, { width: 500, height: 400 }))
   await allSee(pages, PAGES)
+  await Promise.all(pages.map(one => one.evaluate(() => {
+    window.got = []
+    starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[4]]))
+  })))
   // Each says where it is, with its number and a count in place of the pointer's.
   await Promise.all(pages.map((one, number) => one.evaluate(([number, moves, everyMs]) => {
     let sent = 0
-    window.got = []
-    starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[2], bytes[4]]))
     const move = () => {
       starlingRoom.glimpse(0, 0, number, 0, sent++)
       if (sent < moves) setTimeout(move, everyMs)

@@ -146,7 +146,7 @@ class ClusterTest {
         });
         Crew crew = crew(1);
         join(crew, only);
-        Sweep sweep = sweep("push", "100");
+        Sweep sweep = sweep("push", "1000");
         Crew.Batch batch = crew.ask(sweep);
         assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
         only.close();
@@ -176,7 +176,7 @@ class ClusterTest {
         });
         Crew crew = crew(1);
         join(crew, small);
-        Sweep sweep = sweep("push", "100");
+        Sweep sweep = sweep("push", "1000");
         assertThat(outcomes(crew.ask(sweep))).isEqualTo(alone(sweep));
         assertThat(notes.poll(30, TimeUnit.SECONDS))
                 .isEqualTo(

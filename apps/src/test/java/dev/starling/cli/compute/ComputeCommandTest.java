@@ -134,7 +134,7 @@ class ComputeCommandTest {
                 Thread.sleep(50);
             }
             // It is counted right after it is written down.
-            Thread.sleep(200);
+            Thread.sleep(1000);
             Result ended = run.stop();
             assertThat(ended.exitCode()).isEqualTo(130);
             assertThat(ended.lines().getLast())

@@ -36,6 +36,18 @@ class FindCommandsTest {
             HOSTS.add(host);
             TOLD.add(Json.object(host.firstLine()));
         }
+        found(id(1));
+        found(id(2));
+    }
+
+    /** A host says where it listens before it has met the others. */
+    private static Result found(String id) throws InterruptedException {
+        Result result = run("find", id, "--json");
+        for (int i = 0; i < 100 && result.exitCode() != ExitCode.DONE; i++) {
+            Thread.sleep(100);
+            result = run("find", id, "--json");
+        }
+        return result;
     }
 
     @AfterAll
@@ -133,7 +145,7 @@ class FindCommandsTest {
     void a_peer_that_was_killed_is_heard_of_and_not_reached() throws Exception {
         Running gone = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json", "--bootstrap", address(0));
         String id = (String) Json.object(gone.firstLine()).get("peerId");
-        Result before = run("find", id, "--json");
+        Result before = found(id);
         assertThat(Json.object(before.out())).containsEntry("reached", true);
         gone.stop();
         Result after = run("find", id, "--json");

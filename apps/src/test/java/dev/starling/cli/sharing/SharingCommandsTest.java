@@ -67,6 +67,18 @@ class SharingCommandsTest {
         assertThat(ended.exitCode()).isEqualTo(130);
     }
 
+    /** A Napster server confirms no offer. */
+    private static void untilOffered(String server, int files) throws InterruptedException {
+        for (int i = 0; i < 50; i++) {
+            Result result = Cli.run("napster", "--server", server, "--nick", "clara" + i, "--search", "elise");
+            if (result.lines().stream().filter(line -> line.endsWith("anna")).count() == files) {
+                return;
+            }
+            Thread.sleep(100);
+        }
+        throw new AssertionError("the server does not come to know of " + files + " files");
+    }
+
     @Test
     void what_is_typed_is_done_and_what_failed_stands_in_the_exit_code() throws Exception {
         Running server = new Cli().start("napster", "--serve", "--listen", "127.0.0.1:0");
@@ -74,6 +86,7 @@ class SharingCommandsTest {
         Running owner =
                 new Cli().start("napster", folder.resolve("music").toString(), "--server", at, "--nick", "anna");
         owner.until("joined");
+        untilOffered(at, 1);
         Result typed = new Cli()
                 .reads("search elise\nget 1\npeers\nget 7\nwhistle\n")
                 .call("napster", "--server", at, "--nick", "berta", "--output", folder.toString());
@@ -101,6 +114,7 @@ class SharingCommandsTest {
         Running owner =
                 new Cli().start("napster", folder.resolve("music").toString(), "--server", at, "--nick", "anna");
         owner.until("joined");
+        untilOffered(at, 2);
         Result typed = new Cli()
                 .reads("search elise\nsearch " + "x".repeat(3_000) + "\nsearch \"elise\" new\nget 1\nget 2\n")
                 .call("napster", "--server", at, "--output", folder.toString());

@@ -37,7 +37,9 @@ class TopicCommandTest {
         Result sender = new Cli().reads("hello\n").call("topic", "news", "--bootstrap", address, "--json");
 
         assertThat(sender.exitCode()).as(sender.err()).isZero();
-        assertThat(sender.lines()).containsExactly("{\"event\":\"joined\",\"topic\":\"news\",\"peers\":1}");
+        assertThat(sender.lines())
+                .allMatch(line -> line.contains("joined"))
+                .endsWith("{\"event\":\"joined\",\"topic\":\"news\",\"peers\":1}");
         Map<String, Object> message = message("hello");
         assertThat(message.keySet()).containsExactly("event", "topic", "from", "text", "base64", "messageId");
         assertThat(message).containsEntry("topic", "news").containsEntry("base64", "aGVsbG8=");

@@ -164,6 +164,7 @@ final class ControlsTest {
             long pausedNs = testbed.live().overview().timeNs();
             page.click("#step");
             comesTrue(page, testbed, "a step", overview -> overview.timeNs() == pausedNs + 50_000_000);
+            page.waitForFunction("() => starling.store.clock.paused");
             page.click("#pause");
             comesTrue(
                     page,
@@ -361,10 +362,10 @@ final class ControlsTest {
             comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
             assertThat(testbed.live().overview().summary().published()).isEqualTo(2);
             page.keyboard().press("r");
+            page.evaluate("() => document.getElementById('toast').togglePopover(false)");
             page.click("#copy-link");
-            assertThat((boolean) page.evaluate("() => document.getElementById('toast').matches(':popover-open')"))
-                    .as("above the dialog")
-                    .isTrue();
+            // Above the dialog.
+            page.waitForSelector("#toast:popover-open");
             page.keyboard().press("Escape");
             page.waitForFunction("() => !document.querySelector('dialog[open]')");
             page.keyboard().press("g");

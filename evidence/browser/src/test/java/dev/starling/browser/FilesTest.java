@@ -95,6 +95,7 @@ final class FilesTest {
             assertThat(Files.size(all.path())).isGreaterThan(3_000_000);
             Chromium.screenshot(scanned, "files-scanned");
             assertThat(into.resolve("photo ä.jpg")).hasSize(2_000_000);
+            scanned.waitForCondition(() -> told.contains("gave holiday.zip"));
             assertThat(told).contains("gave song.ogg", "took 2000000", "gave holiday.zip");
             assertThat(chromium.complaints())
                     .filteredOn(line -> !line.contains("403"))

@@ -83,6 +83,7 @@ final class HallTest {
             page.setDefaultTimeout(60_000);
             // The chosen peer, who would have published.
             testbed.live().submit("kill 0").join();
+            page.waitForFunction("() => !starling.store.peers.has(0)");
             page.click("#compare");
             page.click("#compare-loss");
             page.waitForURL("**/compare.html");

@@ -119,13 +119,14 @@ final class JobPageTest {
             try (JobPage served = JobPage.open(shown)) {
                 page.navigate(served.url());
                 page.waitForFunction("() => document.querySelectorAll('#workers button').length === 4");
+                page.locator("details.table summary").click();
+                page.waitForSelector("#held td");
+                page.locator("details.table summary").click();
                 page.waitForSelector("#workers .caught");
                 page.waitForFunction("() => document.getElementById('incidents').textContent.includes('was wrong')");
                 looksWell(page, "job-dark");
                 page.locator("#units").click(new Locator.ClickOptions().setPosition(20, 20));
                 page.waitForFunction("() => document.getElementById('unit').textContent.includes('0.txt')");
-                page.locator("details.table summary").click();
-                page.waitForSelector("#held td");
 
                 Page light = chromium.page(1440, 900, ColorScheme.LIGHT);
                 light.navigate(served.url());

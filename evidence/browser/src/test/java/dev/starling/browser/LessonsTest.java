@@ -178,12 +178,12 @@ final class LessonsTest {
 
     private static void crossesAreSeen(Page page, int crosses) {
         page.waitForTimeout(1500);
-        assertThat(page.evaluate("""
-                        () => {
+        page.waitForFunction("""
+                        crosses => {
                           const { ghosts, nodes, place } = starling.network();
                           const far = (one, other) => Math.hypot(one.x - other.x, one.y - other.y);
-                          return ghosts.filter(ghost => nodes.every(node => far(place(ghost), place(node)) > 14)).length;
-                        }""")).isEqualTo(crosses);
+                          return ghosts.filter(ghost => nodes.every(node => far(place(ghost), place(node)) > 14)).length === crosses;
+                        }""", crosses);
     }
 
     private static List<String> words(Page page, int from, int to) {
@@ -206,20 +206,24 @@ final class LessonsTest {
             Chromium.sees(page, "#st-status", "the snapshot is consistent");
             goOn(page);
             page.selectOption("#st-cut", "own");
-            page.waitForTimeout(300);
+            Chromium.sees(page, "#st-status", "the cut is consistent");
             // As the caption says: behind the tip of an arrow that begins to the right of the cut.
-            page.evaluate("""
+            page.waitForFunction("""
                     () => {
                       const { messages, message, from, to, point } = starling.spacetime();
                       const all = [...Array(messages).keys()].map(message);
                       const one = all.find(each => each.state === 1 && each.from >= 0 && each.to >= 0
                         && each.sent > (from + to) / 2 && each.end < to - (to - from) / 50);
+                      if (!one) {
+                        return false;
+                      }
                       const { x, y } = point(one.to, one.end + (to - from) / 100);
                       const canvas = document.getElementById('st-canvas');
                       const box = canvas.getBoundingClientRect();
                       for (const type of ['pointerdown', 'pointerup']) {
                         canvas.dispatchEvent(new PointerEvent(type, { clientX: box.x + x, clientY: box.y + y, pointerId: 1, bubbles: true }));
                       }
+                      return true;
                     }""");
             Chromium.sees(page, "#st-status", "the cut is inconsistent");
             act(page, "Let time go on");

@@ -3,11 +3,11 @@ package dev.starling.browser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,10 @@ final class Terminal implements AutoCloseable {
         // The script that runs these tests has built it.
         builder.environment().put("STARLING_NO_BUILD", "yes");
         // Not where the developer's own testbed has left its address.
-        builder.environment().put("XDG_RUNTIME_DIR", Path.of("target", "runtime").toAbsolutePath().toString());
+        builder.environment()
+                .put(
+                        "XDG_RUNTIME_DIR",
+                        Path.of("target", "runtime").toAbsolutePath().toString());
         try {
             return new Terminal(builder.start());
         } catch (IOException e) {

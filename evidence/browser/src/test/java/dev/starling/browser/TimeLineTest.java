@@ -47,6 +47,8 @@ final class TimeLineTest {
                     .orElseThrow();
             obey(testbed, "publish 0 half of you", "heal", "add", "publish 1 all of you", "pause");
             page.waitForFunction("() => starling.store.clock.paused");
+            page.waitForFunction("all => starling.store.next >= all", (int)
+                    testbed.live().log().count());
             page.waitForTimeout(800);
 
             String now = (String) page.evaluate(SHOWN);

@@ -46,6 +46,9 @@ final class Endurance {
 
     private final Settings settings;
     private final Checks checks = new Checks();
+    /** Virtual threads that live as long as the peers do. */
+    private int idleThreads;
+
     private final Map<String, AtomicLong> outcomes = new ConcurrentHashMap<>();
     private final List<String> failures = new ArrayList<>();
     private final List<String> leaks = new ArrayList<>();
@@ -81,6 +84,7 @@ final class Endurance {
             for (int i = 1; i <= CLIENTS; i++) {
                 peers[i] = world.peer(this::options);
             }
+            idleThreads = Remains.livingVirtualThreads().size();
             use(peers, refusers, settings.connects() / 50 + 100, settings.dials() / 50 + 100, 1);
             settle(peers, Remains.of(peers).sockets());
             Remains before = countTwice(peers);
@@ -90,7 +94,8 @@ final class Endurance {
             Remains after = Remains.of(peers);
             Checks.say("after:  %s", summary(after));
             if (after.descriptors() > before.descriptors() || after.platformThreads() > before.platformThreads()) {
-                // A thread that is made when it is first needed, with its descriptors, is no leak: that would grow again.
+                // A thread that is made when it is first needed, with its descriptors, is no leak: that would grow
+                // again.
                 Checks.say("once more, since there are more threads or descriptors: %s", platformThreads());
                 before = after;
                 use(peers, refusers, settings.connects(), settings.dials(), 3);
@@ -250,11 +255,11 @@ final class Endurance {
         return second;
     }
 
-    private static void settle(Peer[] peers, long sockets) {
+    private void settle(Peer[] peers, long sockets) {
         await(() -> Arrays.stream(peers).allMatch(peer -> peer.connections().isEmpty())
                 && Arrays.stream(peers).allMatch(peer -> count(peer, "net.links-open") == 0)
                 && Remains.openSockets() <= sockets
-                && Remains.livingVirtualThreads().isEmpty());
+                && Remains.livingVirtualThreads().size() <= idleThreads);
     }
 
     private static List<String> platformThreads() {
@@ -319,8 +324,8 @@ final class Endurance {
         checks.check(threads.isEmpty(), "no virtual thread is left%s", Growth.text(threads));
         List<String> grown = Growth.of(before.collections(), after.collections(), 0);
         // Not a map of what exists but of names of counters: a reason that occurs for the first time.
-        grown.removeIf(line ->
-                line.startsWith("[].streamHost.counts ") || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
+        grown.removeIf(line -> line.startsWith("[].streamHost.counts ")
+                || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
         checks.check(
                 grown.isEmpty(),
                 "no collection of any peer has an entry more than before, of %d looked at%s",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class QuicLimitsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
-    private static final Duration IDLE = Duration.ofMillis(400);
+    private static final Duration IDLE = Duration.ofMillis(1500);
 
     private final QuicPeers peers = new QuicPeers();
 
@@ -100,7 +100,7 @@ class QuicLimitsTest {
         try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ZERO, 1)) {
             Connection connection = client.connect(List.of(QuicPeers.behind(path, server)), SOON);
             connection.identified().await(SOON);
-            Thread.sleep(5 * IDLE.toMillis());
+            Thread.sleep(3 * IDLE.toMillis());
             assertThat(connection.isOpen()).isTrue();
             assertThat(connection.ping(SOON)).isPositive();
             path.cut();

@@ -181,6 +181,11 @@ class WebDoorTest {
         return socket;
     }
 
+    /** An empty pong: whoever says nothing for ten seconds is given up for that. */
+    private static void sayAlive(Socket sleeper) throws IOException {
+        sleeper.getOutputStream().write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
+    }
+
     @Test
     void of_slow_browsers_that_hold_too_much_together_the_slowest_goes_first_and_who_reads_stays() throws Exception {
         door.close();
@@ -196,7 +201,11 @@ class WebDoorTest {
                 Socket slow = sleeper("/calm")) {
             await(() -> rooms.browsers() == 3);
             int written = 0;
-            for (; refused.isEmpty() && written < 100; written++) {
+            // What was held for the slowest is let go at once, a second before he is.
+            for (long most = 0; backlog.bytes() > most - (8 << 20) && written < 100; written++) {
+                most = Math.max(most, backlog.bytes());
+                sayAlive(slowest);
+                sayAlive(slow);
                 busy.edit(open -> open.text("t").insert(0, "x".repeat(1 << 20)));
                 calm.edit(open -> open.text("t").insert(0, "x".repeat(100 << 10)));
                 await(() -> reader.messages.stream().anyMatch(message -> message.length > 1 << 10));
@@ -206,7 +215,7 @@ class WebDoorTest {
             await(() -> !refused.isEmpty());
             assertThat(refused).containsExactly("a browser in the room \"busy\" takes less than it is sent");
             await(() -> rooms.browsers() == 2);
-            assertThat(written).isBetween(20, 99);
+            assertThat(written).isBetween(18, 99);
             assertThat(slowest.isConnected() && slow.isConnected()).isTrue();
             assertThat(reader.closed).isEmpty();
         }

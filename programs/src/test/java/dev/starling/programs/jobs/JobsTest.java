@@ -142,22 +142,25 @@ class JobsTest {
     private static void helped(World world) {
         Peer boss = peer(world, List.of());
         Squares honest = new Squares(world, Duration.ofMillis(20), number -> number * number);
-        List<Volunteer> volunteers = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            volunteers.add(Volunteer.on(
-                    peer(world, List.of(boss)),
-                    honest,
-                    new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)),
-                    news -> {}));
+        // Who asked before the job had begun would pause for longer than it takes.
+        List<Peer> lent = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            lent.add(peer(world, List.of(boss)));
+            lent.getLast().connect(boss.addresses(), Duration.ofSeconds(20));
         }
-        Volunteer liar = Volunteer.on(
-                peer(world, List.of(boss)),
-                new Squares(world, Duration.ofMillis(5), number -> 7),
-                new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
-                news -> {});
         Numbers numbers = new Numbers(300);
         Jobs jobs = Jobs.on(boss, honest);
         Job job = jobs.submit(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 1));
+        List<Volunteer> volunteers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            volunteers.add(Volunteer.on(
+                    lent.get(i), honest, new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)), news -> {}));
+        }
+        Volunteer liar = Volunteer.on(
+                lent.getLast(),
+                new Squares(world, Duration.ofMillis(5), number -> 7),
+                new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
+                news -> {});
         assertThat(job.await(Duration.ofSeconds(40))).as("%s", job.status()).isTrue();
         numbers.areRight();
         seen(job);
