@@ -2,14 +2,20 @@ package dev.starling.cli.peer;
 
 import dev.starling.cli.address.PeerAddress;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalBytes;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +86,24 @@ public final class CallCommand extends CliCommand {
             Connection connection = MeetingOptions.roomy(
                     session, console, session.connect(to, settings).connection());
             Stream stream = session.await("open", () -> connection.open(id));
-            wire.run(stream, shell().in(), out);
+            try {
+                wire.run(stream, shell().in(), out);
+            } catch (PeerException | CommandFailed e) {
+                if (!connection.isOpen()) {
+                    giveUp(session.peer(), connection.remote());
+                }
+                throw e;
+            }
             return ExitCode.DONE;
+        }
+    }
+
+    /** Other connections with a peer whose way has gone may lead nowhere, too, and their farewell would be waited for. */
+    private static void giveUp(Peer peer, PeerId lost) {
+        for (HostConnection other : ProtocolHost.of(peer).connections()) {
+            if (other.remote().equals(lost)) {
+                other.loop().execute(() -> other.abort("closed", "the call has failed"));
+            }
         }
     }
 }
