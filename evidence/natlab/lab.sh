@@ -150,6 +150,10 @@ lab_rules() {
       iifname lan tcp dport != { 80, 443 } ct state new drop' ;;
     *) echo "no NAT of the kind $kind; there are $LAB_KINDS" >&2 && return 1 ;;
   esac
+  # These two let in by TCP whom they let in by UDP, with tables of its own.
+  if [[ $kind = full || $kind = arc ]]; then
+    sets+=$'\n'$(lab_for_tcp <<<"$sets") learn+=$'\n'$(lab_for_tcp <<<"$learn") pre+=$'\n'$(lab_for_tcp <<<"$pre")
+  fi
   cat <<RULES
 table ip n {
   $sets
@@ -165,6 +169,8 @@ table ip n {
 }
 RULES
 }
+
+lab_for_tcp() { sed -E 's/udp/tcp/g; s/(@|map |set )([ef]) /\1t\2 /g; s/@e$/@te/'; }
 
 # A port in steps of one: written directly it goes up by 256.
 lab_ring() {

@@ -6,8 +6,6 @@ import { heatMap } from './picture.mjs'
 import { Running, launcher, lines } from './starling.mjs'
 
 const kinds = process.argv.slice(2)
-/** Not compared: for TCP the kernel's full and arc let in answers only, and the simulator has no tcp443. */
-const UNLIKE = ['full', 'arc', 'tcp443']
 
 const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--relay',
   '--stun-listen', '11.0.0.4:3478', '--stun-listen', '11.0.0.5:3478')
@@ -33,7 +31,7 @@ const modelled = kinds.filter(kind => kind !== 'tcp443')
 const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', modelled.join(',') || 'prc', ...args])
 const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
 
-/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */
+/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. It has no tcp443, which leads to no host's port. */
 function expected (caller, called) {
   const direct = simulated.some(all =>
     all.find(one => one.event === 'pair' && one.caller === caller && one.called === called)?.direct > 0.5)
@@ -58,9 +56,8 @@ for (const caller of kinds) {
       const wanted = expected(caller, called)
       const said = await ping(`caller-${caller}`, hosts[called], ['--bootstrap', by], wanted === 'direct' ? 48 : 16)
       row[row.length - 1] = said.path === 'direct' ? String(Math.round(said.directMs)) : 'relay'
-      const unlike = [caller, called].some(kind => UNLIKE.includes(kind))
-      require(unlike || said.path === wanted, `${said.path}, and simulated ${wanted}`)
-      return `${said.path} (${said.method}), connected after ${Math.round(said.connectMs)} ms${unlike ? '; not compared' : ''}`
+      require(said.path === wanted, `${said.path}, and simulated ${wanted}`)
+      return `${said.path} (${said.method}), connected after ${Math.round(said.connectMs)} ms`
     })
   }
   rows.push([caller, ...row])
