@@ -125,15 +125,18 @@ class JobsTest {
         });
     }
 
-    private static void seen(Job job) {
+    private static void seen(Job job, World world) {
         JobPicture picture = job.picture(30).orElseThrow();
         assertThat(picture.each()).isEqualTo(10);
         assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
         assertThat(picture.stages().get(1)).as("thirteen is among these").isEqualTo(Stage.GIVEN_UP);
         assertThat(picture.held()).isEmpty();
-        assertThat(picture.incidents())
-                .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
-                .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
+        // The last hundred are kept, and in real time a liar may get further before he is caught.
+        if (world instanceof SimulatedWorld || picture.incidents().size() < 100) {
+            assertThat(picture.incidents())
+                    .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
+                    .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
+        }
         assertThat(job.closely(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
         assertThat(job.closely(14).orElseThrow().answers())
                 .anyMatch(said -> said.accepted().orElse(false));
@@ -163,7 +166,7 @@ class JobsTest {
                 news -> {});
         assertThat(job.await(Duration.ofSeconds(40))).as("%s", job.status()).isTrue();
         numbers.areRight();
-        seen(job);
+        seen(job, world);
         assertThat(numbers.caught).hasSize(1);
         assertThat(job.status().workers()).hasSize(5);
         assertThat(volunteers)
