@@ -24,6 +24,7 @@ import dev.starling.relay.RelayStatus;
 import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +58,8 @@ public final class RelayService implements HostProtocol {
 
     private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
-    /** The numbers of connections that may be such visits: they are young, and no place was asked for on them. */
-    private final Set<Long> visits = ConcurrentHashMap.newKeySet();
+    /** Of each peer the number of its youngest connection that is no such visit: it has lasted, or asked for a place. On the home loop. */
+    private final Map<PeerId, Long> staying = new HashMap<>();
 
     private final Witness witness;
     private volatile @Nullable ProtocolHost host;
@@ -111,11 +112,13 @@ public final class RelayService implements HostProtocol {
 
     @Override
     public void opened(HostConnection connection) {
-        if (!connection.outbound()) {
-            long number = connection.number();
-            visits.add(number);
-            LinkLoop loop = connection.loop();
-            loop.timer(() -> visits.remove(number)).at(loop.nowNs() + VISIT_NS);
+        LinkLoop home = host().home();
+        home.execute(() -> home.timer(() -> stays(connection)).at(home.nowNs() + VISIT_NS));
+    }
+
+    private void stays(HostConnection connection) {
+        if (connection.isOpen() && !connection.relayed()) {
+            staying.merge(connection.remote(), connection.number(), Math::max);
         }
     }
 
@@ -123,7 +126,8 @@ public final class RelayService implements HostProtocol {
     private Optional<HostConnection> wayTo(PeerId peer) {
         return host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
-                .max(Comparator.comparing((HostConnection one) -> !visits.contains(one.number()))
+                .max(Comparator.comparing((HostConnection one) ->
+                                one.outbound() || one.number() <= staying.getOrDefault(peer, -1L))
                         .thenComparingLong(HostConnection::number));
     }
 
@@ -136,6 +140,7 @@ public final class RelayService implements HostProtocol {
     public void disconnected(PeerId peer) {
         witness.gone(peer);
         paces.remove(peer);
+        staying.remove(peer);
         host().prefer(peer, TAG, 0);
         book.gone(peer, host().home().nowNs());
     }
@@ -202,7 +207,7 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             host().count("relay-reserved");
-            visits.remove(connection.number());
+            stays(connection);
             // Whoever is reached by way of us is cut off when there are too many connections and this one goes.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
