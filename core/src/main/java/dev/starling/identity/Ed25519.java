@@ -18,6 +18,13 @@ public final class Ed25519 {
         return signature;
     }
 
+    /** The same in half the time. {@code publicKey} has to be the seed's: two signatures under different ones give the seed away. */
+    static byte[] sign(byte[] seed, byte[] publicKey, byte[] message) {
+        byte[] signature = new byte[64];
+        org.bouncycastle.math.ec.rfc8032.Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
+        return signature;
+    }
+
     /** Whether {@code signature} is one of {@code message} by {@code publicKey}; false for wrong lengths, never throws. */
     public static boolean verify(byte[] publicKey, byte[] message, byte[] signature) {
         return publicKey.length == 32

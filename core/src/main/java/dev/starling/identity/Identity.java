@@ -55,7 +55,7 @@ public final class Identity {
 
     /** A signature by this identity, 64 bytes. */
     public byte[] sign(byte[] message) {
-        return Ed25519.sign(seed, message);
+        return Ed25519.sign(seed, publicKey.shared(), message);
     }
 
     @Override

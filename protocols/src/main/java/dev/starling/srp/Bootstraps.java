@@ -2,6 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.srp.cache.Origin;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;

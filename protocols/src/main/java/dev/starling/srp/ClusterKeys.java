@@ -3,6 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Ed25519;
 import dev.starling.identity.Hashes;
+import dev.starling.srp.group.StrictSeal;
 import java.util.Objects;
 
 /**
@@ -13,15 +14,17 @@ public final class ClusterKeys {
     private final Bytes clusterId;
     private final Bytes sharedKey;
     private final Bytes subclusterId;
+    private final boolean strict;
 
-    private ClusterKeys(Bytes clusterId, Bytes sharedKey) {
+    private ClusterKeys(Bytes clusterId, Bytes sharedKey, boolean strict) {
         if (clusterId.length() != 32 || sharedKey.length() != 32) {
             throw new IllegalArgumentException("a cluster id and a shared key have 32 bytes each, not "
                     + clusterId.length() + " and " + sharedKey.length());
         }
         this.clusterId = clusterId;
         this.sharedKey = sharedKey;
-        subclusterId = Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
+        this.strict = strict;
+        subclusterId = strict ? StrictSeal.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
     }
 
     /**
@@ -30,14 +33,26 @@ public final class ClusterKeys {
      * @throws IllegalArgumentException when either has another length
      */
     public static ClusterKeys of(Bytes clusterId, Bytes sharedKey) {
-        return new ClusterKeys(clusterId, sharedKey);
+        return new ClusterKeys(clusterId, sharedKey, /* strict= */ false);
     }
 
     /** As the reference derives them: cluster id SHA-256(name), shared key BLAKE2b-256(secret), both of UTF-8 text. */
     public static ClusterKeys derive(String name, String secret) {
-        return new ClusterKeys(
+        return of(
                 Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())),
                 Bytes.wrap(Hashes.blake2b(32, Bytes.utf8(secret).shared())));
+    }
+
+    /**
+     * The strict group of the same name and secret (§19), which is another group than the ordinary one. Every byte of each of its messages is signed by
+     * its author, nothing else is delivered, and nothing twice. Only Starling peers can be members; all peers carry its messages.
+     */
+    public ClusterKeys strict() {
+        return strict ? this : new ClusterKeys(clusterId, sharedKey, /* strict= */ true);
+    }
+
+    public boolean isStrict() {
+        return strict;
     }
 
     /** The application's id, 32 bytes, visible on the wire. */
@@ -45,7 +60,7 @@ public final class ClusterKeys {
         return clusterId;
     }
 
-    /** The group's id, its Ed25519 public key, visible on the wire. */
+    /** The group's id, visible on the wire: of an ordinary group its Ed25519 public key. */
     public Bytes subclusterId() {
         return subclusterId;
     }
@@ -59,7 +74,8 @@ public final class ClusterKeys {
     public boolean equals(Object other) {
         return other instanceof ClusterKeys that
                 && clusterId.equals(that.clusterId)
-                && sharedKey.equals(that.sharedKey);
+                && sharedKey.equals(that.sharedKey)
+                && strict == that.strict;
     }
 
     @Override

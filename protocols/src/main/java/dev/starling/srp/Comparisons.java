@@ -1,10 +1,12 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.Note;
 import dev.starling.srp.summary.CacheSummary;
+import dev.starling.tables.ExpiringMap;
 import dev.starling.tables.TokenBucket;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +16,8 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciliation of caches by 16-ary summaries (§8), on first contact, periodically with a random neighbour, and for
- * single packets. Equal buckets are skipped, {@link Handovers} takes what the other side lacks, and what comes in answer
+ * When caches are compared: on first contact, periodically with a random neighbour, and for single packets. With peers that
+ * take notes {@link Reconciliations} does it; with all others it is done here, by 16-ary summaries (§8). Equal buckets are skipped, {@link Handovers} takes what the other side lacks, and what comes in answer
  * is not multicast again.
  *
  * <p>It never stands in the way of messages: one comparison with a peer at a time, none while own publications wait,
@@ -40,6 +42,19 @@ final class Comparisons {
 
     private static final int HASH_BYTES = 20;
 
+    /** With so many packets handed over in a row this peer is catching up: every further neighbour would send the same. */
+    private static final int CATCHING_UP = 32;
+
+    /** A difference of so many packets that stays, as between full caches, makes rounds rarer: down to one in so many. */
+    private static final int STAYING_MANY = 32;
+
+    private static final int ASKED_MAX = 8192;
+    private static final int PATIENCE_MAX = 32;
+    private static final int ROUNDS_FOR_A_MISS = 3;
+
+    /** Buckets of so few ids are told apart by trying their subsets; a level deeper, buckets of sixteen times as many are such. */
+    private static final int FEW = 7;
+
     /** All times are covered: any newer since-time means the last six hours only (§8). */
     private static final Bytes SINCE = Bytes.utf8("1");
 
@@ -48,6 +63,9 @@ final class Comparisons {
 
     private static final List<@Nullable Bytes> NOTHING =
             Collections.unmodifiableList(new ArrayList<>(Collections.nCopies(CacheSummary.BUCKETS, null)));
+
+    /** Before a prefix that waits for its turn: the peer is to send all that it has there. */
+    private static final String ALL_OF = "*";
 
     /** Is told what a peer holds. */
     interface Listener {
@@ -59,10 +77,19 @@ final class Comparisons {
     private final Publisher publisher;
     private final Handovers handovers;
     private final Listener listener;
+    final Reconciliations sketches;
     private final TokenBucket summaries = TokenBucket.perSecond(SUMMARIES_PER_SECOND, SUMMARIES_BURST);
     /** Peers with which a comparison goes on, in turns. */
     private final SequencedSet<Bytes> comparing = new LinkedHashSet<>();
 
+    private final ExpiringMap<Bytes, Boolean> askedOfReference = new ExpiringMap<>(ASKED_MAX);
+
+    private int patience = 1;
+    /** Packets that were handed over and new: in a row, and when the last one came. */
+    private int gained;
+
+    private long gainedNs = Long.MIN_VALUE;
+    private long roundNs = Long.MIN_VALUE;
     private long activeUntilNs = Long.MIN_VALUE;
     private long nextRoundNs = Env.NEVER;
     private long nextWantedNs = Env.NEVER;
@@ -73,6 +100,7 @@ final class Comparisons {
         this.publisher = publisher;
         this.handovers = handovers;
         this.listener = listener;
+        sketches = new Reconciliations(context, handovers, this::bySummaries);
     }
 
     void start() {
@@ -86,25 +114,57 @@ final class Comparisons {
     }
 
     long deadlineNs() {
-        long next = Math.min(nextRoundNs, nextWantedNs);
+        long next = Math.min(Math.min(nextRoundNs, nextWantedNs), sketches.deadlineNs());
         return comparing.isEmpty() ? next : Math.min(next, summaries.nextNs(1));
     }
 
-    /** A packet was new: for a while neighbours are compared with often. */
+    /** An own packet is on its way: for a while neighbours are compared with often. */
     void active() {
         context.busy();
-        if (!context.config.repair().antiEntropy()) {
+        hurry(context.config.repair().activeFor());
+    }
+
+    /**
+     * A packet was new.
+     *
+     * @param fed whether feeders bring packets to us and all our neighbours: then their misses tell when to compare
+     */
+    void accepted(boolean live, boolean fed) {
+        context.busy();
+        if (!live) {
+            gained = gainedNs >= context.now() - RECEIVING_NS ? gained + 1 : 1;
+            gainedNs = context.now();
+            patience = 1;
+        }
+        if (!live || !fed) {
+            hurry(context.config.repair().activeFor());
+        }
+    }
+
+    /** So many feeders have not brought a packet. Where all have, some peers still look after a neighbour whose feeders are all gone. */
+    void missed(int feeders) {
+        SrpConfig.Repair repair = context.config.repair();
+        if (feeders > 0) {
+            hurry(feeders > 1 ? repair.activeFor() : ROUNDS_FOR_A_MISS * repair.activePeriod());
+        } else if (context.random().nextInt(ROUNDS_FOR_A_MISS) == 0) {
+            nextRoundNs = Math.min(nextRoundNs, context.now() + (patience - 1) * repair.activePeriod());
+        }
+    }
+
+    private void hurry(long forNs) {
+        SrpConfig.Repair repair = context.config.repair();
+        if (!repair.antiEntropy()) {
             return;
         }
-        SrpConfig.Repair repair = context.config.repair();
         boolean quiet = activeUntilNs < context.now();
-        activeUntilNs = context.now() + repair.activeFor();
+        activeUntilNs = Math.max(activeUntilNs, context.now() + forNs);
         if (quiet) {
             nextRoundNs = Math.min(nextRoundNs, context.now() + jittered(repair.activePeriod()));
         }
     }
 
     void tick() {
+        sketches.tick();
         if (context.now() >= nextRoundNs) {
             round();
         }
@@ -122,12 +182,16 @@ final class Comparisons {
     private void round() {
         SrpConfig.Repair repair = context.config.repair();
         long period = activeUntilNs >= context.now() ? repair.activePeriod() : repair.idlePeriod();
-        nextRoundNs = context.now() + jittered(period);
-        List<KnownPeer> neighbours = context.peers.where(contacts::alive);
+        if (sketches.takeLastDifference() >= STAYING_MANY && gainedNs < roundNs) {
+            patience = Math.min(2 * patience, PATIENCE_MAX);
+        }
+        roundNs = context.now();
+        nextRoundNs = context.now() + jittered(patience * period);
+        List<KnownPeer> neighbours = context.peers.draw(1, context.random(), contacts::alive);
         if (neighbours.isEmpty()) {
             return;
         }
-        KnownPeer neighbour = neighbours.get(context.random().nextInt(neighbours.size()));
+        KnownPeer neighbour = neighbours.getFirst();
         long pause = neighbour.starling ? (neighbour.comparison.patience() - 1) * period : repair.syncWindow();
         if (neighbour.syncedNs == Long.MIN_VALUE || context.now() - neighbour.syncedNs >= pause) {
             begin(neighbour);
@@ -150,6 +214,7 @@ final class Comparisons {
     void summaryHash(KnownPeer peer, Bytes hash) {
         if (context.config.repair().antiEntropy()
                 && peer.direct()
+                && (patience == 1 || !peer.takesNotes())
                 && notLately(peer)
                 && !hash.equals(context.cache.hash())) {
             begin(peer);
@@ -172,7 +237,35 @@ final class Comparisons {
         }
         peer.syncedNs = context.now();
         peer.comparison.begin();
-        summarise(peer, context.cache.summary(""), SendClass.CONTROL);
+        if (!peer.takesNotes()) {
+            summarise(peer, context.cache.summary(""), SendClass.CONTROL);
+        } else if (!isCatchingUp()) {
+            sketches.probe(peer, false);
+        }
+    }
+
+    /** Not always: a neighbour that hands over junk for ever must not keep us from all others. */
+    private boolean isCatchingUp() {
+        return gained >= CATCHING_UP
+                && gainedNs >= context.now() - RECEIVING_NS
+                && context.random().nextInt(8) != 0;
+    }
+
+    private void bySummaries(KnownPeer peer) {
+        if (!peer.comparison.goesOn()) {
+            summarise(peer, context.cache.summary(""), SendClass.CONTROL);
+        }
+    }
+
+    void onProbe(KnownPeer peer, Note.Probe probe) {
+        if (sketches.isEqual(probe) || !seeks() || handovers.waitFor(peer) || isCatchingUp()) {
+            return;
+        }
+        if (publisher.waiting() > PUBLISHING_MANY) {
+            want(peer);
+        } else {
+            sketches.onProbe(peer, probe);
+        }
     }
 
     /** Whether this peer wants what others have kept, not only what it hears. */
@@ -183,6 +276,7 @@ final class Comparisons {
 
     private boolean goesOn(KnownPeer peer) {
         return peer.comparison.goesOn()
+                || sketches.goesOn(peer)
                 || handovers.waitFor(peer)
                 || peer.comparison.receivedSince(context.now() - RECEIVING_NS);
     }
@@ -230,16 +324,15 @@ final class Comparisons {
                 priority);
     }
 
-    void onSync(Endpoint from, SrpPacket packet) {
-        KnownPeer peer = context.peers.at(from);
-        if (peer == null || !peer.direct()) {
-            context.reject(SrpRejection.UNKNOWN_PEER, "sync");
-            return;
-        }
+    void onSummary(KnownPeer peer, SrpPacket packet) {
         CacheSummary theirs = CacheSummary.decode(packet.message());
         if (theirs == null) {
             context.reject(SrpRejection.BAD_BODY, "summary");
             return;
+        }
+        if (!peer.starling && !theirs.prefix().isEmpty() && theirs.prefix().length() < DEPTH_SINGLE) {
+            // It answers slowly, and a new comparison would ask for the same again.
+            peer.syncedNs = context.now();
         }
         CacheSummary ours = context.cache.summary(theirs.prefix());
         listener.compared(peer, theirs, ours);
@@ -276,23 +369,78 @@ final class Comparisons {
                     peer, ours, theirs.prefix().length() >= DEPTH_SINGLE ? SendClass.CONTROL : SendClass.SYNC, ANSWER);
             return;
         }
+        boolean reference = !peer.starling && theirs.prefix().length() < DEPTH_SINGLE;
+        if (reference && isLastButOne(theirs, ours)) {
+            differs(peer, theirs.prefix());
+            return;
+        }
         for (int digit = 0; digit < CacheSummary.BUCKETS; digit++) {
             Bytes their = theirs.buckets().get(digit);
             Bytes our = ours.buckets().get(digit);
             if (their != null && !their.equals(our) && (our != null || !peer.starling)) {
-                differs(peer, theirs.below(digit));
+                String prefix = theirs.below(digit);
+                if (!reference || !settleFew(peer, prefix, their)) {
+                    differs(peer, prefix);
+                }
             }
         }
     }
 
-    private void differs(KnownPeer peer, String prefix) {
-        if (prefix.length() > DEPTH_SINGLE) {
-            summarise(peer, context.cache.summary(prefix), SendClass.CONTROL);
-        } else if (peer.comparison.differs(prefix)) {
-            comparing.add(peer.id);
-        } else {
-            context.reject(SrpRejection.TABLE_FULL, "differences");
+    /**
+     * A reference peer answers a summary with one for each of its buckets, equal or not. Where its summaries of these buckets are the last
+     * that are needed, and many, one of ours gets them all; ours of each bucket would get those of the level below.
+     */
+    private boolean isLastButOne(CacheSummary theirs, CacheSummary ours) {
+        int differing = 0;
+        for (int digit = 0; digit < CacheSummary.BUCKETS; digit++) {
+            Bytes their = theirs.buckets().get(digit);
+            differing += their != null && !their.equals(ours.buckets().get(digit)) ? 1 : 0;
         }
+        int most = CacheSummary.BUCKETS * CacheSummary.BUCKETS * FEW / 2;
+        int held = context.cache.under(theirs.prefix(), most).size();
+        return differing > 1
+                && held > CacheSummary.BUCKETS * FEW
+                && held < most
+                && !theirs.prefix().isEmpty();
+    }
+
+    /** A bucket of few ids needs no summary: the peer has some of ours, or is asked for all of its own. False where there are more. */
+    private boolean settleFew(KnownPeer peer, String prefix, Bytes theirHash) {
+        List<Bytes> ours = context.cache.under(prefix, FEW + 1);
+        if (ours.size() > FEW) {
+            return false;
+        }
+        List<Bytes> lacking = CacheSummary.beyond(ours, theirHash);
+        if (lacking == null) {
+            differs(peer, ALL_OF + prefix);
+        } else if (handovers.plan(peer, lacking)) {
+            peer.comparison.useful();
+        }
+        return true;
+    }
+
+    private void differs(KnownPeer peer, String prefix) {
+        if (prefix.length() > DEPTH_SINGLE && !prefix.startsWith(ALL_OF)) {
+            summarise(peer, context.cache.summary(prefix), SendClass.CONTROL);
+        } else if (peer.starling || isFirstTime(peer, prefix)) {
+            if (peer.comparison.differs(prefix)) {
+                comparing.add(peer.id);
+            } else {
+                context.reject(SrpRejection.TABLE_FULL, "differences");
+            }
+        }
+    }
+
+    /** At first contact both sides begin, and the same differences are found twice. */
+    private boolean isFirstTime(KnownPeer peer, String prefix) {
+        Bytes part = Bytes.concat(peer.id, Bytes.utf8(prefix));
+        askedOfReference.expire(context.now());
+        if (askedOfReference.contains(part, context.now())) {
+            return false;
+        }
+        askedOfReference.put(
+                part, Boolean.TRUE, context.now() + context.config.repair().syncWindow() / 2);
+        return true;
     }
 
     private void descend(Bytes peerId) {
@@ -304,7 +452,13 @@ final class Comparisons {
             peer.comparison.clear();
             return;
         }
-        summarise(peer, context.cache.summary(peer.comparison.next()), SendClass.SYNC);
+        String prefix = peer.comparison.next();
+        summarise(
+                peer,
+                prefix.startsWith(ALL_OF)
+                        ? CacheSummary.of(prefix.substring(ALL_OF.length()), NOTHING)
+                        : context.cache.summary(prefix),
+                SendClass.SYNC);
         if (peer.comparison.goesOn()) {
             comparing.addLast(peerId);
         }
@@ -322,6 +476,7 @@ final class Comparisons {
 
     void forgetAll() {
         handovers.clear();
+        sketches.clear();
         comparing.clear();
         context.peers.where(peer -> true).forEach(peer -> peer.comparison.clear());
     }

@@ -2,22 +2,24 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.PongBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.Moves;
+import dev.starling.srp.peers.Proof;
 import dev.starling.srp.sending.NamedAddresses;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PING and PONG: first contact, proof that a peer is where it says (return routability), signs of life, and the end of
- * a connection (§5, §6 onConnection).
+ * PING and PONG: first contact, proof that a peer is where it says (return routability), and the end of a
+ * connection (§5, §6 onConnection).
  *
  * <p>A peer is DIRECT only after it has returned an unpredictable ping id that was sent to its endpoint. A proven
  * endpoint stays until it falls silent: one forged ping does not move it (§16).
@@ -28,14 +30,8 @@ final class Contacts {
     private static final int PENDING_MAX = 4096;
     private static final int CHALLENGED_MAX = 1024;
     private static final long PENDING_NS = 5 * SECOND;
-    /** Unanswered heartbeats after which a peer gets no packets, and after which it is gone. */
+    /** Unanswered heartbeats after which a peer gets no packets. */
     private static final int SUSPECT_AFTER = 2;
-
-    private static final int GONE_AFTER = 5;
-    private static final long RETRY_NS = 1500 * MS;
-
-    /** In usr2 of a PING between Starling peers: the sender is about to stop. */
-    private static final Bytes BYE = Bytes.utf8("bye");
 
     /** Of the connections that are accepted beyond those sought, one network has at most half. */
     private static final int NETWORK_SHARE = 2;
@@ -73,14 +69,17 @@ final class Contacts {
     private final ExpiringMap<String, PendingPing> pending;
     private final Moves moves;
     private final ExpiringMap<Endpoint, Boolean> challenged;
-    private long heartbeatNs = Env.NEVER;
+    final Greetings greetings;
+    final Heartbeats heartbeats;
     private @Nullable Reflection reflection;
 
-    Contacts(SrpContext context, Listener listener) {
+    Contacts(SrpContext context, Feeds feeds, Listener listener) {
         this.context = context;
         this.listener = listener;
         memberships = new Memberships(context);
-        moves = new Moves(context);
+        moves = new Moves(context.peers);
+        greetings = new Greetings(context, feeds);
+        heartbeats = new Heartbeats(context, this, moves);
         int peers = context.config.limits().peers();
         pending = new ExpiringMap<>(Math.max(PENDING_MAX, peers));
         challenged = new ExpiringMap<>(Math.max(CHALLENGED_MAX, peers));
@@ -88,14 +87,6 @@ final class Contacts {
 
     void reflection(Reflection value) {
         reflection = value;
-    }
-
-    void start() {
-        heartbeatNs = context.now() + SECOND;
-    }
-
-    long deadlineNs() {
-        return heartbeatNs;
     }
 
     /** Whether packets may be relayed to it: proven, and not failing to answer. */
@@ -136,6 +127,7 @@ final class Contacts {
         }
         return context.control(SrpType.PING, body.build())
                 .clusterId(context.setup.clusterId())
+                .usr1(greetings.first())
                 .usr4(context.mark());
     }
 
@@ -157,20 +149,6 @@ final class Contacts {
         }
     }
 
-    /** Tells the peers that understand it which groups we are in now. */
-    void tellGroups() {
-        if (context.ready()) {
-            context.peers.where(peer -> peer.direct() && peer.starling).forEach(this::heartbeat);
-        }
-    }
-
-    /** Shows all peers from where we speak now: those that see us elsewhere send there as well from then on. */
-    void tellWhere() {
-        if (context.ready()) {
-            context.peers.where(KnownPeer::direct).forEach(this::heartbeat);
-        }
-    }
-
     void onPing(int socket, Endpoint from, SrpPacket packet, SrpBody.Ping ping) {
         if (ping.requesterPeerId().equals(context.selfId)) {
             context.reject(SrpRejection.SELF);
@@ -181,11 +159,15 @@ final class Contacts {
         KnownPeer known = context.peers.get(ping.requesterPeerId());
         if (known != null && known.endpoint.equals(from)) {
             heard(known, packet);
-            if (packet.usr2().equals(BYE)) {
-                leaving(known);
+            if (packet.usr2().equals(Heartbeats.BYE)) {
+                heartbeats.leaving(known);
                 return;
             }
             known.lonely = Memberships.lonely(packet);
+            if (known.choosesFeeders) {
+                // Our answer is our sign of life.
+                known.sentNs = context.now();
+            }
             if (!isReflection && !isConnection && !known.starling) {
                 known.learnInterval(context.now(), context.config.timers().heartbeat());
             }
@@ -194,7 +176,7 @@ final class Contacts {
         Integer nat = ping.natType();
         boolean rejected =
                 newcomer && isConnection && nat != null && SrpContext.marked(packet) && enough(from, packet, nat);
-        answer(socket, from, ping, isReflection, isConnection, rejected, newcomer);
+        answer(socket, from, packet, ping, rejected, newcomer);
         if (rejected) {
             context.reject(SrpRejection.ENOUGH_PEERS, "connections");
             return;
@@ -246,14 +228,9 @@ final class Contacts {
     }
 
     private void answer(
-            int socket,
-            Endpoint from,
-            SrpBody.Ping ping,
-            boolean isReflection,
-            boolean isConnection,
-            boolean rejected,
-            boolean newcomer) {
-        boolean meeting = isConnection && ping.natType() != null;
+            int socket, Endpoint from, SrpPacket packet, SrpBody.Ping ping, boolean rejected, boolean newcomer) {
+        boolean isReflection = Boolean.TRUE.equals(ping.isReflection());
+        boolean meeting = Boolean.TRUE.equals(ping.isConnection()) && ping.natType() != null;
         PongBuilder body = new PongBuilder(context.selfId, ping.requesterPeerId())
                 .cacheSize((long) context.cache.packets())
                 .uptime(context.uptimeMs())
@@ -274,13 +251,17 @@ final class Contacts {
         } else {
             body.port(from.port()).address(from.ip()).isProbe(ping.isProbe());
         }
-        context.send(from, socket, pong(body.build(), newcomer || isReflection), SendClass.CONTROL);
+        SrpPacket.Builder pong = pong(body.build(), newcomer || isReflection);
+        if (!rejected) {
+            greetings.answer(pong, from, packet, ping);
+        }
+        context.send(from, socket, pong.build(), SendClass.CONTROL);
         Integer probePort = ping.probeExternalPort();
         if (isReflection && probePort != null && mayProbe(probePort)) {
             context.send(
                     new Endpoint(from.ip(), probePort),
                     SrpMachine.PROBE,
-                    pong(body.port(probePort).build(), true),
+                    pong(body.port(probePort).build(), true).build(),
                     SendClass.CONTROL);
         }
     }
@@ -294,12 +275,11 @@ final class Contacts {
     }
 
     /** To an address that has proven nothing, and twice for one question, an answer goes as small as can be. */
-    private SrpPacket pong(SrpBody.Pong body, boolean small) {
+    private SrpPacket.Builder pong(SrpBody.Pong body, boolean small) {
         return context.control(SrpType.PONG, body)
                 .clusterId(context.setup.clusterId())
                 .usr3(small ? SrpPacket.UNSET : context.groupMarks())
-                .usr4(context.mark())
-                .build();
+                .usr4(context.mark());
     }
 
     /** Asks an endpoint to prove itself, at most twice a second; within the amplification budget. */
@@ -332,7 +312,7 @@ final class Contacts {
         }
         String pingId = pong.pingId();
         PendingPing ping = pingId == null ? null : pending.get(pingId, context.now());
-        if (ping != null && from.equals(ping.to())) {
+        if (pingId != null && ping != null && from.equals(ping.to())) {
             context.budget.validated(from, context.now());
             if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.marked(packet) && !ping.bootstrap()) {
                 context.reject(SrpRejection.ENOUGH_PEERS, "they have enough");
@@ -342,7 +322,11 @@ final class Contacts {
             if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
                 listener.seenElsewhere();
             }
-            proven(socket, from, packet, pong, ping);
+            Proof proof = greetings.proofOf(from, packet, pong, pingId);
+            if (proof != null) {
+                yieldTo(pong.responderPeerId(), from, proof);
+                proven(socket, from, packet, pong, ping, proof);
+            }
             return;
         }
         if (ping != null) {
@@ -370,7 +354,15 @@ final class Contacts {
                 && current.isElsewhere(new Endpoint(address, port));
     }
 
-    private void proven(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping) {
+    /** Whoever holds an id with a worse proof gives it up at once. */
+    private void yieldTo(Bytes id, Endpoint at, Proof proof) {
+        KnownPeer holder = context.peers.get(id);
+        if (holder != null && holder.direct() && !holder.endpoint.equals(at) && holder.proof.compareTo(proof) < 0) {
+            drop(holder);
+        }
+    }
+
+    private void proven(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, Proof proof) {
         KnownPeer peer = admit(pong.responderPeerId(), from, true);
         if (peer == null) {
             context.reject(SrpRejection.ENOUGH_PEERS, "peer table");
@@ -383,8 +375,8 @@ final class Contacts {
         Integer nat = pong.natType();
         int natBits = nat != null && NatType.valid(nat) ? nat : peer.natBits;
         if (peer.direct() && !peer.endpoint.equals(from)) {
-            moves.seen(peer, from, socket, natBits);
-            heartbeat(peer);
+            moves.seen(peer, from, socket, natBits, context.now());
+            heartbeats.ask(peer);
             return;
         }
         boolean first = !peer.direct();
@@ -398,6 +390,7 @@ final class Contacts {
         context.peers.state(peer, KnownPeer.State.DIRECT);
         peer.provenNs = context.now();
         peer.proxyId = null;
+        greetings.told(peer, packet, proof);
         heard(peer, packet);
         if (first) {
             peer.directNs = peer.provenNs;
@@ -407,7 +400,7 @@ final class Contacts {
                 // Our ping went out before we knew our own type, so it was not taken for a connection.
                 context.send(peer, connectionPing(expectPong(from, socket, false)), SendClass.CONTROL);
             } else if (ping.small() && peer.starling && !context.groups.ids().isEmpty()) {
-                heartbeat(peer);
+                heartbeats.ask(peer);
             }
         }
         tellHash(peer, pong);
@@ -469,100 +462,16 @@ final class Contacts {
         }
     }
 
-    void tick() {
-        long now = context.now();
-        if (now < heartbeatNs) {
-            return;
-        }
-        heartbeatNs = now + SECOND;
-        context.budget.expire(now);
-        context.seenPackets.expire(now);
-        pending.expire(now);
-        for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
-            if (peer.direct()) {
-                beat(peer, now);
-            } else if (!peer.heardSince(now - context.config.timers().peerExpiry())) {
-                drop(peer);
-            }
-        }
+    /** Gives back the memory of pings that were never answered. */
+    void expire() {
+        pending.expire(context.now());
+        challenged.expire(context.now());
     }
 
-    private void beat(KnownPeer peer, long now) {
-        if (moves.isDone(peer)) {
-            alive(peer, peer.provenNs);
-            context.emit(
-                    new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
-        }
-        int missed = peer.unanswered;
-        long expiry = context.config.timers().peerExpiry();
-        if (missed >= GONE_AFTER || !peer.heardSince(now - expiry) || now - peer.provenNs >= expiry) {
-            drop(peer);
-            return;
-        }
-        // Where the other side has lost the answer that proved us, it learns of the connection by our first heartbeats.
-        boolean young = now - peer.directNs < 3 * context.config.timers().heartbeat();
-        boolean calm = peer.starling && peer.heartbeatNs == 0 && !young && context.isCalm();
-        long period = peer.period(context.config.timers().heartbeat(), calm, context.selfId);
-        boolean silent = now - peer.heardNs >= period || now - peer.sentNs >= period;
-        // Datagrams from its address may be forged: even the busiest peer has to show now and then that it is there.
-        boolean unproven = now - peer.provenNs >= expiry / (calm ? 2 : 4);
-        if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
-            heartbeat(peer);
-        }
-    }
-
-    /** Asks a peer for a sign of life; it is asked again until it answers or counts as gone. */
-    void heartbeat(KnownPeer peer) {
-        peer.beatNs = context.now();
-        memberships.forgetUntold(peer);
-        if (context.natBits == 0 || peer.natBits == 0) {
-            // A plain ping to a reference peer without NAT type makes it answer with a pong that it refuses itself
-            // (§16).
-            context.send(peer, connectionPing(expectPong(peer.endpoint, peer.socket, false)), SendClass.CONTROL);
-        } else {
-            SrpBody.Ping body = new PingBuilder(context.selfId)
-                    .natType(context.natBits)
-                    .pingId(expectPong(peer.endpoint, peer.socket, false))
-                    .uptime(context.uptimeMs())
-                    .timestamp(context.epochMs())
-                    .build();
-            SrpPacket packet = context.control(SrpType.PING, body)
-                    .clusterId(context.setup.clusterId())
-                    .usr2(memberships.need(null))
-                    .usr3(context.groupMarks())
-                    .usr4(context.mark())
-                    .build();
-            context.send(peer, packet, SendClass.CONTROL);
-        }
-        peer.unanswered++;
-    }
-
-    /** Tells the peers that understand it that we stop, so that they neither send to us nor introduce others to us. */
-    void farewell() {
-        for (KnownPeer peer : context.peers.where(peer -> peer.direct() && peer.starling)) {
-            SrpBody.Ping body = new PingBuilder(context.selfId)
-                    .uptime(context.uptimeMs())
-                    .timestamp(context.epochMs())
-                    .build();
-            SrpPacket packet = context.control(SrpType.PING, body)
-                    .usr2(BYE)
-                    .usr3(GroupMarks.of(List.of()))
-                    .usr4(context.mark())
-                    .build();
-            context.send(peer, packet, SendClass.CONTROL);
-        }
-    }
-
-    /** A farewell may be forged: the peer is spared at once, but gone only when it does not answer. */
-    private void leaving(KnownPeer peer) {
-        if (peer.direct()) {
-            heartbeat(peer);
-            peer.unanswered = GONE_AFTER - 1;
-        }
-    }
-
-    private void drop(KnownPeer peer) {
+    /** Ends the connection. */
+    void drop(KnownPeer peer) {
         peer.unanswered = 0;
+        greetings.gone(peer);
         boolean connected = peer.connected();
         if (peer.indexed) {
             context.peers.state(peer, KnownPeer.State.KNOWN);

@@ -3,6 +3,8 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.srp.cache.Origin;
+import dev.starling.srp.peers.KnownPeer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +58,16 @@ final class Gaps {
     }
 
     /**
-     * Looks at the links of a packet that has just come: at all of them if its group is read here, else at those between
+     * A packet has just come, and is no gap any more. Looks at its links: at all of them if its group is read here, else at those between
      * the fragments of a message, without which it could not be kept whole for others.
      */
     void linked(SrpPacket packet, Origin origin) {
+        boolean asked = gaps.remove(packet.packetId()) != null;
         if (!context.config.repair().gaps()) {
+            if (asked && packet.index() >= 0) {
+                // The application has asked for the message, not for its head.
+                note(packet.nextId(), origin.from(), 0);
+            }
             return;
         }
         boolean read = context.groups.joined(packet);
@@ -95,10 +102,6 @@ final class Gaps {
             gaps.put(packetId, new Gap(null, context.now()));
             nextNs = context.now();
         }
-    }
-
-    void filled(Bytes packetId) {
-        gaps.remove(packetId);
     }
 
     long deadlineNs() {

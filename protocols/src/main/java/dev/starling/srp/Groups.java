@@ -4,6 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.ReplayWindow;
+import dev.starling.srp.group.StrictSeal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,8 +15,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The groups that were joined, with their derived keys. The same secret under two names makes two groups. */
 final class Groups {
-    /** One group. */
-    record Group(ClusterKeys keys, GroupCipher cipher) {}
+    /** One group, and what only a strict one has. */
+    record Group(
+            ClusterKeys keys, GroupCipher cipher, @Nullable Strict strict) {
+        Group(ClusterKeys keys) {
+            this(
+                    keys,
+                    Groups.cipher(keys),
+                    keys.isStrict()
+                            ? new Strict(new StrictSeal(keys.sharedKey(), idOf(keys)), new ReplayWindow())
+                            : null);
+        }
+    }
+
+    record Strict(StrictSeal seal, ReplayWindow window) {}
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
     private Bytes marks = GroupMarks.of(List.of());
@@ -34,7 +48,7 @@ final class Groups {
 
     /** Returns false when it was joined already. */
     boolean join(ClusterKeys keys) {
-        if (byId.putIfAbsent(idOf(keys), new Group(keys, cipher(keys))) != null) {
+        if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
             return false;
         }
         marks = GroupMarks.of(byId.keySet());
@@ -61,15 +75,10 @@ final class Groups {
         return byId.get(idOf(packet));
     }
 
-    /** Any group of this secret, whatever its cluster: they seal alike. */
-    @Nullable
-    Group get(Bytes subclusterId) {
-        for (Map.Entry<GroupId, Group> each : byId.entrySet()) {
-            if (each.getKey().subclusterId().equals(subclusterId)) {
-                return each.getValue();
-            }
-        }
-        return null;
+    /** The group of these keys, joined or not. */
+    Group of(ClusterKeys keys) {
+        Group joined = byId.get(idOf(keys));
+        return joined == null ? new Group(keys) : joined;
     }
 
     /** Whether the group that a packet is for was joined. */

@@ -2,8 +2,10 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,12 +38,18 @@ final class Handovers {
     /** So long a packet that was published to a peer may be on its way. */
     private static final long UNDER_WAY_NS = 1000 * MS;
 
+    /** So long feeders take to bring everybody what we have got. */
+    private static final long FEEDING_NS = 400 * MS;
+
+    /** A peer whose feeders have failed to bring it so young a packet passes it on: those that it feeds may lack it, too. */
+    private static final long YOUNG_NS = 3000 * MS;
+
     private record Offer(Bytes peerId, Bytes packetId) {}
 
     private record Offered(long waitNs, long againNs) {}
 
     private final SrpContext context;
-    private final Silence silence;
+    private final Heartbeats heartbeats;
     /** By peer, the one whose turn it is first; then by the packets' age. */
     private final SequencedMap<Bytes, SortedMap<Long, Bytes>> waiting = new LinkedHashMap<>();
 
@@ -49,15 +57,24 @@ final class Handovers {
     private int count;
     private long nextNs = Env.NEVER;
 
-    Handovers(SrpContext context, Silence silence) {
+    Handovers(SrpContext context, Heartbeats heartbeats) {
         this.context = context;
-        this.silence = silence;
+        this.heartbeats = heartbeats;
     }
 
     /** Plans to hand over all packets under a prefix; returns whether any of them is new to the peer, as far as known. */
     boolean plan(KnownPeer peer, String prefix) {
+        return plan(peer, context.cache.under(prefix, AT_ONCE));
+    }
+
+    /** The same for these packets. What has only just come is left out where the peer's feeders may be bringing it. */
+    boolean plan(KnownPeer peer, Collection<Bytes> ids) {
+        boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= UNDER_WAY_NS;
         boolean any = false;
-        for (Bytes id : context.cache.under(prefix, AT_ONCE)) {
+        for (Bytes id : ids) {
+            if (fed && context.cache.spreadingForNs(id, context.now()) < FEEDING_NS) {
+                continue;
+            }
             Offered before = offered.get(new Offer(peer.id, id), context.now());
             if (before != null && context.now() < before.againNs()) {
                 continue;
@@ -102,6 +119,7 @@ final class Handovers {
         if (context.now() < nextNs) {
             return;
         }
+        offered.expire(context.now());
         Set<Bytes> silent = new HashSet<>();
         while (waiting.size() > silent.size() && context.queue.waiting() < QUEUE_LOW) {
             Map.Entry<Bytes, SortedMap<Long, Bytes>> turn = waiting.pollFirstEntry();
@@ -111,7 +129,7 @@ final class Handovers {
                 count -= packets.size();
                 continue;
             }
-            if (silence.hears(peer)) {
+            if (heartbeats.hears(peer)) {
                 Bytes oldest = packets.remove(packets.firstKey());
                 count--;
                 if (oldest != null) {
@@ -137,8 +155,9 @@ final class Handovers {
             return;
         }
         offer(peer, packetId);
-        silence.sent(peer);
-        boolean mark = peer.starling && !SrpPacket.isSet(packet.usr4());
+        heartbeats.sent(peer);
+        boolean spreads = peer.choosesFeeders && context.cache.spreadingForNs(packetId, context.now()) < YOUNG_NS;
+        boolean mark = peer.starling && !spreads && !SrpPacket.isSet(packet.usr4());
         context.send(peer, mark ? packet.with().usr4(MARK).build() : packet, SendClass.SYNC);
     }
 

@@ -2,6 +2,8 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.ArrayList;
 import java.util.BitSet;

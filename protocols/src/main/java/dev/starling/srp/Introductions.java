@@ -2,10 +2,13 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.nat.traversal.Approach;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,15 @@ final class Introductions {
     private static final int PAIRS = 4096;
     /** In usr4, which the reference ignores: both are of the group that the introduction names. */
     private static final Bytes TOGETHER = Bytes.utf8("together");
+
+    /** In usr1 of a JOIN, likewise: it is for the peers next door, and not to be relayed. */
+    static final Bytes NEAR = Bytes.utf8("near");
+
+    /** The same: its sender knows enough members of the group, and nobody need pass it on. */
+    static final Bytes ENOUGH = Bytes.utf8("enough");
+
+    /** Of the joins of a peer with few connections, one in so many is answered without regard to NATs. */
+    private static final int ANY_NAT_EVERY = 4;
 
     private final SrpContext context;
     private final Contacts contacts;
@@ -52,7 +64,8 @@ final class Introductions {
         Bytes other = join.rendezvousRequesterPeerId();
         toSome(
                 joiner(packet, join, joiner, join.rendezvousPeerId() != null),
-                peer -> other == null || !peer.id.equals(other));
+                peer -> other == null || !peer.id.equals(other),
+                packet.usr1());
     }
 
     /** Introduces exactly these two, by rendezvous. */
@@ -68,13 +81,32 @@ final class Introductions {
                 peer, Groups.idOf(packet), join.natType(), at, Memberships.passedOn(packet), packet.hops(), rendezvous);
     }
 
-    /** Half of the introductions go to members of the same group, the rest anywhere: the network stays one piece. */
-    private void toSome(Joiner joiner, Predicate<KnownPeer> wantedToo) {
-        Predicate<KnownPeer> fits = fit(joiner.peer()).and(wantedToo);
-        int wanted = context.config.relay().introsPerJoin();
-        List<KnownPeer> chosen = context.peers.drawFrom(joiner.group(), (wanted + 1) / 2, context.random(), fits);
-        chosen.addAll(context.peers.draw(
-                wanted - chosen.size(), context.random(), peer -> !chosen.contains(peer) && fits.test(peer)));
+    /**
+     * Half of the introductions go to members of the same group, the rest anywhere: the network stays one piece. Peers that the joiner
+     * reaches with a ping come first: others cost a thousand datagrams, or are reached through us only.
+     *
+     * @param reach usr1 of the join
+     */
+    private void toSome(Joiner joiner, Predicate<KnownPeer> wantedToo, Bytes reach) {
+        boolean few = Memberships.isFew(joiner.need());
+        boolean anyNat = few && !reach.equals(NEAR) && context.random().nextInt(ANY_NAT_EVERY) == 0;
+        List<KnownPeer> chosen = new ArrayList<>();
+        Predicate<KnownPeer> fits = fit(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
+        Predicate<KnownPeer> easy =
+                fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == Approach.DIRECT);
+        int usual = context.config.relay().introsPerJoin();
+        int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
+        // At first the seeds know more than a neighbour, who has few to choose from.
+        boolean hardOnes = !reach.equals(NEAR) || context.setup.indexed();
+        int members = wanted == 1 ? context.random().nextInt(2) : (wanted + 1) / 2;
+        chosen.addAll(context.peers.drawFrom(joiner.group(), members, context.random(), easy));
+        if (hardOnes && !reach.equals(ENOUGH)) {
+            chosen.addAll(context.peers.drawFrom(joiner.group(), members - chosen.size(), context.random(), fits));
+        }
+        chosen.addAll(context.peers.draw(wanted - chosen.size(), context.random(), easy));
+        if (hardOnes && (!joiner.peer().starling || (few && (chosen.isEmpty() || context.setup.indexed())))) {
+            chosen.addAll(context.peers.draw(wanted - chosen.size(), context.random(), fits));
+        }
         for (KnownPeer peer : chosen) {
             pair(joiner, peer);
         }
@@ -88,7 +120,8 @@ final class Introductions {
         if (NatType.valid(peer.natBits)) {
             toSome(
                     new Joiner(peer, group, peer.natBits, peer.endpoint, SrpPacket.UNSET, 0, /* rendezvous= */ false),
-                    any -> true);
+                    any -> true,
+                    SrpPacket.UNSET);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.JoinText;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.tables.ExpiringMap;
 import dev.starling.tables.RateTable;
 import java.util.List;
@@ -25,6 +26,9 @@ final class JoinHandler {
     static final int SETTLED_DEGREE = 8;
 
     private static final int SETTLED_TICKS = 4;
+    /** How often the join of a settled peer that knows few members of its group is relayed. */
+    private static final int FAR_TICKS = 16;
+
     /** Joins of strangers that wait for the proof of their address. */
     private static final int WAITING = 256;
 
@@ -35,6 +39,9 @@ final class JoinHandler {
     private static final int JOINS_AT_ONCE = 200;
     /** Joins soon after the start, while every introduction counts. */
     private static final long[] EARLY_NS = {30 * MS, 300 * MS, 1000 * MS, 3000 * MS, 7000 * MS};
+
+    /** So many of them are for the peers next door, who most often know enough others. */
+    private static final int NEAR_JOINS = 2;
 
     /** A join whose sender is asked to prove itself first. */
     private record Waiting(int socket, SrpPacket packet, SrpBody.Join join) {}
@@ -78,6 +85,8 @@ final class JoinHandler {
     /** Announces ourselves now and a few times more, as when reachability or a group is new. */
     void soon() {
         early = 0;
+        // Peers that begin together do not announce themselves together for ever.
+        tick = context.random().nextInt(SETTLED_TICKS);
         earlySinceNs = context.now();
         nextNs = context.now() + EARLY_NS[0];
     }
@@ -98,9 +107,14 @@ final class JoinHandler {
         } else {
             tick++;
         }
-        if (isEarly || !settled || tick % SETTLED_TICKS == 0) {
-            for (ClusterKeys keys : context.groups.keys()) {
-                join(keys);
+        boolean full = context.peers.neighbours() >= context.config.limits().degree();
+        for (ClusterKeys keys : context.groups.keys()) {
+            boolean seeks = contacts.memberships.seeks(Groups.idOf(keys));
+            boolean first = isEarly && early <= NEAR_JOINS;
+            // A group may be small for good, and members who come later search by themselves.
+            boolean near = !seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
+            if (isEarly ? first || seeks || !full : !settled || tick % SETTLED_TICKS == 0) {
+                join(keys, !seeks ? Introductions.ENOUGH : near ? Introductions.NEAR : SrpPacket.UNSET);
             }
         }
         nextNs = early < EARLY_NS.length
@@ -117,7 +131,7 @@ final class JoinHandler {
         return period - period / 10 + context.random().nextLong(period / 10);
     }
 
-    private void join(ClusterKeys keys) {
+    private void join(ClusterKeys keys, Bytes reach) {
         Endpoint own = context.publicEndpoint;
         if (own == null) {
             return;
@@ -130,11 +144,13 @@ final class JoinHandler {
                 .clock(clock)
                 .clusterId(keys.clusterId())
                 .subclusterId(keys.subclusterId())
+                .usr1(reach)
                 .usr2(contacts.memberships.need(Groups.idOf(keys)))
                 .usr4(context.mark())
                 .build();
         context.seenPackets.remember(
-                seenKey(packet), context.now() + 2 * context.config.timers().keepalive());
+                seenKey(packet, PacketIds.Verdict.VALID),
+                context.now() + 2 * context.config.timers().keepalive());
         multicast.send(packet, List.of(), List.of());
     }
 
@@ -152,11 +168,13 @@ final class JoinHandler {
             context.reject(SrpRejection.BAD_BODY, "cluster id of a join");
             return;
         }
-        if (PacketIds.verify(packet, null) == PacketIds.Verdict.INVALID) {
+        PacketIds.Verdict verdict = PacketIds.verify(packet, null);
+        if (verdict == PacketIds.Verdict.INVALID) {
             context.reject(SrpRejection.BAD_ID, "join");
             return;
         }
-        if (context.seenPackets.contains(seenKey(packet), context.now())) {
+        Bytes seen = seenKey(packet, verdict);
+        if (context.seenPackets.contains(seen, context.now())) {
             context.reject(SrpRejection.DUPLICATE);
             return;
         }
@@ -165,7 +183,7 @@ final class JoinHandler {
             defer(socket, from, packet, join);
         } else if (rates.take(sender.id, 1, context.now())) {
             context.seenPackets.remember(
-                    seenKey(packet), context.now() + 2 * context.config.timers().keepalive());
+                    seen, context.now() + 2 * context.config.timers().keepalive());
             take(packet, join, sender);
         } else {
             context.reject(SrpRejection.RATE, "joins of " + from);
@@ -214,7 +232,9 @@ final class JoinHandler {
             return;
         }
         replyToRendezvous(packet, join);
-        if (introduce(packet, join, sender) && speaksForItself(packet, join, sender)) {
+        boolean far =
+                !packet.usr1().equals(Introductions.NEAR) && !packet.usr1().equals(Introductions.ENOUGH);
+        if (introduce(packet, join, sender) && speaksForItself(packet, join, sender) && far) {
             relay(packet, join, sender.endpoint);
         }
     }
@@ -246,10 +266,8 @@ final class JoinHandler {
      * A join says the same each time, so its id is the same; only the clock tells one from the next. An id that cannot be
      * checked shuts out nothing but the same body.
      */
-    private static Bytes seenKey(SrpPacket join) {
-        Bytes id = PacketIds.verify(join, null) == PacketIds.Verdict.VALID
-                ? join.packetId()
-                : PacketIds.first(join.message());
+    private static Bytes seenKey(SrpPacket join, PacketIds.Verdict verdict) {
+        Bytes id = verdict == PacketIds.Verdict.VALID ? join.packetId() : PacketIds.first(join.message());
         return Bytes.concat(id, DecimalField.of(join.clock()));
     }
 
@@ -264,7 +282,7 @@ final class JoinHandler {
                 || context.setup.indexed()
                 || seeksNone()
                 || join.rendezvousRequesterPeerId() != null
-                || !context.groups.inCluster(packet.clusterId())
+                || !isWanted(packet)
                 || address == null
                 || port == null
                 || own == null) {
@@ -285,6 +303,13 @@ final class JoinHandler {
                         .subclusterId(packet.subclusterId())
                         .usr4(context.mark())
                         .build());
+    }
+
+    /** A Starling peer's join travels in search of members of its group; a reference peer takes anybody of its cluster. */
+    private boolean isWanted(SrpPacket join) {
+        return (SrpContext.marked(join) && context.peers.neighbours() >= SETTLED_DEGREE)
+                ? context.groups.joined(join)
+                : context.groups.inCluster(join.clusterId());
     }
 
     /** Returns whether the join is to be relayed, too. */

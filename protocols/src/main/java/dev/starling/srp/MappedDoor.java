@@ -3,6 +3,8 @@ package dev.starling.srp;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayList;
 import java.util.List;

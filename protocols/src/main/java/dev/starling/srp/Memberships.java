@@ -3,6 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.peers.KnownPeer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,12 @@ final class Memberships {
 
     /** Whether a ping says that its sender has few connections. */
     static boolean lonely(SrpPacket ping) {
-        return ping.usr2().equals(FEW);
+        return isFew(ping.usr2());
+    }
+
+    /** Whether a need is that of a peer with few connections. */
+    static boolean isFew(Bytes need) {
+        return need.equals(FEW);
     }
 
     /** What an introduction says of the need that a join told. */

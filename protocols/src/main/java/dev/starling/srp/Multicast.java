@@ -2,12 +2,15 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Choosing the peers that a packet goes to, and sending it there (§9). */
 final class Multicast {
@@ -21,11 +24,13 @@ final class Multicast {
     private static final int CANDIDATES = 4;
 
     private final SrpContext context;
-    private final Silence silence;
+    private final Heartbeats heartbeats;
+    private final Feeds feeds;
 
-    Multicast(SrpContext context, Silence silence) {
+    Multicast(SrpContext context, Heartbeats heartbeats, Feeds feeds) {
+        this.feeds = feeds;
         this.context = context;
-        this.silence = silence;
+        this.heartbeats = heartbeats;
     }
 
     /**
@@ -39,8 +44,55 @@ final class Multicast {
         return sendTo(packet, targets(packet, ignore, except));
     }
 
+    /** Passes a message on: to those who have chosen us as a feeder, and at random to those who choose none. */
+    void relay(SrpPacket packet, Endpoint from) {
+        List<KnownPeer> chosen = fed(from);
+        if (context.peers.anyUnchoosing()) {
+            for (KnownPeer peer : targets(packet, List.of(from), List.of())) {
+                if (!peer.choosesFeeders) {
+                    chosen.add(peer);
+                }
+            }
+        }
+        sendTo(packet, chosen);
+    }
+
+    /** Sends a message only to some of those who choose no feeders; the others find what they lack by comparing. */
+    void atRandom(SrpPacket packet) {
+        if (context.peers.anyUnchoosing()) {
+            List<KnownPeer> chosen = targets(packet, List.of(), List.of());
+            chosen.removeIf(peer -> peer.choosesFeeders);
+            sendTo(packet, chosen);
+        }
+    }
+
+    /** Where an own message goes: also to peers who have not asked, since we may be nobody's feeder. */
+    List<KnownPeer> firstTargets(SrpPacket packet) {
+        List<KnownPeer> chosen = fed(null);
+        int enough = context.config.relay().fanout() + 2;
+        for (KnownPeer peer : targets(packet, List.of(), List.of())) {
+            if ((!peer.choosesFeeders || peer.indexed || chosen.size() < enough) && !chosen.contains(peer)) {
+                chosen.add(peer);
+            }
+        }
+        return chosen;
+    }
+
+    private List<KnownPeer> fed(@Nullable Endpoint except) {
+        List<KnownPeer> chosen = new ArrayList<>();
+        for (KnownPeer peer : feeds.fed()) {
+            if (peer.choosesFeeders && !peer.endpoint.equals(except) && heartbeats.hears(peer)) {
+                chosen.add(peer);
+            }
+        }
+        return chosen;
+    }
+
     /** As {@link #send}, to chosen peers. */
     int sendTo(SrpPacket packet, List<KnownPeer> targets) {
+        if (targets.isEmpty()) {
+            return 0;
+        }
         SrpPacket onward = packet.with().hops(packet.hops() + 1).build();
         byte[] data = SrpCodec.encode(onward);
         SendClass priority = packet.type() == SrpType.PUBLISH ? SendClass.PUBLISH : SendClass.CONTROL;
@@ -53,7 +105,7 @@ final class Multicast {
             if (context.send(peer, packet.type(), data, priority)) {
                 sent++;
                 if (packet.type() == SrpType.PUBLISH) {
-                    silence.sent(peer);
+                    heartbeats.sent(peer);
                 }
             }
         }
@@ -64,10 +116,10 @@ final class Multicast {
     }
 
     /** The peers that the next copy of a packet goes to, drawn anew each time. */
-    List<KnownPeer> targets(SrpPacket packet, Collection<Endpoint> ignore, Collection<Bytes> except) {
+    private List<KnownPeer> targets(SrpPacket packet, Collection<Endpoint> ignore, Collection<Bytes> except) {
         SrpConfig.Relay relay = context.config.relay();
         Predicate<KnownPeer> eligible =
-                peer -> silence.hears(peer) && !ignore.contains(peer.endpoint) && !except.contains(peer.id);
+                peer -> heartbeats.hears(peer) && !ignore.contains(peer.endpoint) && !except.contains(peer.id);
         List<KnownPeer> chosen = new ArrayList<>(context.peers.draw(relay.fanout(), context.random(), eligible));
         Predicate<KnownPeer> other = peer -> eligible.test(peer) && !chosen.contains(peer);
         if (relay.indexed() && chosen.stream().noneMatch(peer -> peer.indexed)) {

@@ -4,17 +4,17 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.cache.Origin;
 import dev.starling.srp.cache.PacketCache;
-import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupId;
-import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a PUBLISH through a peer (§9): verified, remembered, cached, opened for the application, relayed. Nothing that
+ * The way of a PUBLISH through a peer (§9): verified, remembered, cached, relayed, and then opened for the application. Nothing that
  * fails the check of its id is remembered, cached or relayed, so that a forgery cannot shut out the original (§2 S).
  */
 final class PublishHandler {
@@ -22,17 +22,15 @@ final class PublishHandler {
     /** Forgotten packets are remembered by id until the last copy elsewhere has ended, against replays (§16). */
     private static final long FORGOTTEN_NS = Lifetime.MAX_MS * 1_000_000L;
 
-    /** Beyond the time in which a copy is cached or its id remembered, and longer with each replay after that. */
-    private static final long DELIVERED_NS = 3 * FORGOTTEN_NS;
-
-    private static final int DELIVERED_MAX = 16_384;
-
     /** Sources are forged easily: all senders that have not proven theirs share what the cache grants to one. */
     private static final IpAddress STRANGERS = IpAddress.ANY;
 
-    /** What follows from a packet that was new. */
+    /** What follows from packets that come. */
     interface Listener {
         void accepted(SrpPacket packet, Origin origin);
+
+        /** One that is known has come once more. */
+        void again(SrpPacket packet, Origin origin);
 
         /** A fragment waits for one before it. */
         void penned(SrpPacket packet, Origin origin);
@@ -42,10 +40,10 @@ final class PublishHandler {
     private final Multicast multicast;
     private final Listener listener;
     private final Chains chains;
-    /** Messages that were delivered: hours later a copy may be cached and relayed again, but not delivered. */
-    private final ExpiringMap<Bytes, Boolean> delivered = new ExpiringMap<>(DELIVERED_MAX);
+    private final Openings openings;
 
-    PublishHandler(SrpContext context, Multicast multicast, Listener listener) {
+    PublishHandler(SrpContext context, Multicast multicast, Openings openings, Listener listener) {
+        this.openings = openings;
         this.context = context;
         this.multicast = multicast;
         this.listener = listener;
@@ -65,6 +63,7 @@ final class PublishHandler {
     void onPublish(SrpPacket received, Origin origin) {
         if (knows(received.packetId())) {
             context.reject(SrpRejection.DUPLICATE);
+            listener.again(received, origin);
             return;
         }
         SrpPacket packet = Fragments.original(received);
@@ -113,11 +112,12 @@ final class PublishHandler {
         if (!origin.live() || origin.from() == null) {
             return;
         }
+        context.cache.markSpreading(packet.packetId());
         if (packet.hops() >= SrpContext.HOPS_MAX) {
             context.reject(SrpRejection.HOPS);
             return;
         }
-        multicast.send(packet, List.of(origin.from()), List.of());
+        multicast.relay(packet, origin.from());
     }
 
     /** Remembers and caches a verified packet, and tells those that keep state. */
@@ -188,10 +188,11 @@ final class PublishHandler {
         List<Bytes> gone = new ArrayList<>();
         for (SrpPacket packet : context.cache.expire(context.now(), 256)) {
             gone.add(packet.packetId());
-            context.seenPackets.remember(packet.packetId(), context.now() + FORGOTTEN_NS);
+            long untilNs = context.now() + FORGOTTEN_NS + Lifetime.beyondUsualNs(packet.ttlMs());
+            context.seenPackets.remember(packet.packetId(), untilNs);
             // One millisecond is what has used up its time: it is not sent again.
             if (context.config.repair().rebroadcast() && packet.hops() < SrpContext.HOPS_MAX && packet.ttlMs() > 1) {
-                multicast.send(packet, List.of(), List.of());
+                multicast.atRandom(packet);
             }
         }
         if (!gone.isEmpty()) {
@@ -200,14 +201,18 @@ final class PublishHandler {
     }
 
     /** Delivers what came for a group before it was joined, in this life. */
-    void deliverCached(GroupId group) {
+    void deliverCached(ClusterKeys keys) {
+        GroupId group = Groups.idOf(keys);
         for (Bytes id : context.cache.under("", Integer.MAX_VALUE)) {
             SrpPacket packet = context.cache.get(id);
-            if (packet != null
-                    && packet.index() <= 0
-                    && Groups.idOf(packet).equals(group)
-                    && context.seenPackets.contains(id, context.now())) {
+            if (packet == null || packet.index() > 0 || !Groups.idOf(packet).equals(group)) {
+                continue;
+            }
+            if (context.seenPackets.contains(id, context.now())) {
                 deliver(packet);
+            } else if (packet.index() == 0 && keys.isStrict()) {
+                // The cache keeps a single packet from coming again, but fragments can be given another head.
+                Optional.ofNullable(whole(packet)).ifPresent(openings::remember);
             }
         }
     }
@@ -218,7 +223,7 @@ final class PublishHandler {
             return;
         }
         if (packet.index() < 0) {
-            open(group, packet, packet.message(), packet.hops());
+            openings.add(new Openings.Sealed(group, packet, packet.message(), packet.hops()));
             return;
         }
         Bytes headId = packet.index() == 0 ? packet.packetId() : packet.previousId();
@@ -234,50 +239,38 @@ final class PublishHandler {
         }
         List<SrpPacket> fragments = chains.complete(headId, numbers.indexes(), context.now());
         if (fragments != null) {
-            open(group, head, Fragments.compose(numbers, fragments), packet.hops());
+            openings.add(new Openings.Sealed(group, head, Fragments.compose(numbers, fragments), packet.hops()));
         }
+    }
+
+    /** A cached message of a joined group, opened; null where it is not whole, or does not open. */
+    SrpEvent.@Nullable Delivered read(Bytes packetId) {
+        SrpPacket packet = context.cache.get(packetId);
+        Openings.Sealed sealed = packet == null ? null : whole(packet);
+        return sealed == null ? null : openings.open(sealed, /* once= */ false);
+    }
+
+    private Openings.@Nullable Sealed whole(SrpPacket first) {
+        Groups.Group group = context.groups.get(first);
+        Bytes message = first.index() < 0 ? first.message() : composed(first);
+        return group == null || message == null ? null : new Openings.Sealed(group, first, message, first.hops());
+    }
+
+    private @Nullable Bytes composed(SrpPacket head) {
+        Fragments.Head numbers = head.index() == 0
+                ? Fragments.head(head.message(), context.config.limits().fragments())
+                : null;
+        List<SrpPacket> fragments =
+                numbers == null ? null : chains.whole(head.packetId(), numbers.indexes(), context.now());
+        return numbers == null || fragments == null ? null : Fragments.compose(numbers, fragments);
     }
 
     /** Finds out how reference peers name a message of several packets that is whole in the cache. */
     void learnComposed(Bytes headId) {
         SrpPacket head = context.cache.get(headId);
-        if (head == null || head.index() != 0 || context.composed.knows(headId, context.now())) {
-            return;
+        Bytes message = head == null || context.composed.knows(headId, context.now()) ? null : composed(head);
+        if (head != null && message != null) {
+            context.learnNames(head, message);
         }
-        Fragments.Head numbers =
-                Fragments.head(head.message(), context.config.limits().fragments());
-        List<SrpPacket> fragments = numbers == null ? null : chains.whole(headId, numbers.indexes(), context.now());
-        if (numbers != null && fragments != null) {
-            context.learnNames(head, Fragments.compose(numbers, fragments));
-        }
-    }
-
-    private void open(Groups.Group group, SrpPacket packet, Bytes sealed, long hops) {
-        byte[] plain = group.cipher().open(sealed.shared());
-        if (plain == null) {
-            context.reject(SrpRejection.UNSEALABLE, packet.packetId().toString());
-            return;
-        }
-        if (delivered.contains(packet.packetId(), context.now())) {
-            delivered.extend(packet.packetId(), context.now() + DELIVERED_NS, context.now());
-            context.reject(SrpRejection.DUPLICATE);
-            return;
-        }
-        delivered.put(packet.packetId(), Boolean.TRUE, context.now() + DELIVERED_NS);
-        context.learnNames(packet, sealed);
-        Bytes message = Bytes.wrap(plain);
-        context.counters.delivered();
-        context.emit(new SrpEvent.Delivered(
-                packet.clusterId(),
-                packet.subclusterId(),
-                packet.packetId(),
-                context.followedBy(packet),
-                packet.nextId(),
-                packet.usr1(),
-                packet.usr2(),
-                EventSignature.verify(packet.usr2(), packet.sig(), message),
-                hops,
-                packet.clock(),
-                message));
     }
 }

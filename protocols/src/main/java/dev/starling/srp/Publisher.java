@@ -2,8 +2,12 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.identity.Identity;
+import dev.starling.srp.cache.Lifetime;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
+import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.peers.KnownPeer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publisher {
     private static final int ID_LENGTH = 32;
-    private static final int SEAL_BYTES = 160;
+    /** So long a message to one peer of a strict group is believed. */
+    private static final int DIRECT_LIFE_MS = 60_000;
+
     /** Packets that wait for a network or for their turn. */
     private static final int OUTBOX_MAX = 8192;
 
@@ -30,8 +36,12 @@ final class Publisher {
     private final Multicast multicast;
     private final PublishHandler publishHandler;
     private final Handovers handovers;
-    private final Silence silence;
-    private final Deque<Bytes> outbox = new ArrayDeque<>();
+    private final Heartbeats heartbeats;
+    /** Messages of one packet and fragments take turns, so that a word does not wait for a file. */
+    private final Deque<Bytes> singles = new ArrayDeque<>(0);
+
+    private final Deque<Bytes> fragments = new ArrayDeque<>(0);
+    private boolean singleWasLast;
     // Looked up, never iterated.
     private final Set<Bytes> unsent = new HashSet<>();
     private long nextNs = Env.NEVER;
@@ -42,18 +52,18 @@ final class Publisher {
             Multicast multicast,
             PublishHandler publishHandler,
             Handovers handovers,
-            Silence silence) {
+            Heartbeats heartbeats) {
         this.context = context;
         this.contacts = contacts;
         this.multicast = multicast;
         this.publishHandler = publishHandler;
         this.handovers = handovers;
-        this.silence = silence;
+        this.heartbeats = heartbeats;
     }
 
     /** Own packets that wait for a network or for their turn. */
     int waiting() {
-        return outbox.size();
+        return singles.size() + fragments.size();
     }
 
     /** Whether this one does. */
@@ -64,8 +74,9 @@ final class Publisher {
     /** Seals and stores a message; returns its packet ids, or null when it was refused and the failure told. */
     @Nullable
     List<Bytes> publish(SrpCommand.Publish command) {
-        long packets =
-                1 + (command.message().length() + SEAL_BYTES + SrpPacket.MESSAGE_MAX - 1L) / SrpPacket.MESSAGE_MAX;
+        long packets = 1
+                + (command.message().length() + sealBytes(command.keys()) + SrpPacket.MESSAGE_MAX - 1L)
+                        / SrpPacket.MESSAGE_MAX;
         if (packets > context.config.limits().fragments()) {
             fail(
                     command.token(),
@@ -78,8 +89,8 @@ final class Publisher {
             fail(command.token(), "a packet id, which a message follows, has 32 bytes, not " + after.length());
             return null;
         }
-        if (outbox.size() + packets > OUTBOX_MAX) {
-            fail(command.token(), "the outbox holds " + outbox.size() + " packets; publish again later");
+        if (waiting() + packets > OUTBOX_MAX) {
+            fail(command.token(), "the outbox holds " + waiting() + " packets; publish again later");
             return null;
         }
         publishHandler.learnComposed(after);
@@ -90,13 +101,8 @@ final class Publisher {
                 .previousId(link)
                 .usr3(link.equals(after) ? SrpPacket.UNSET : after)
                 .clock(clockAfter(after, link))
-                .ttlMs(
-                        command.ttlMs() <= 0
-                                ? SrpPacket.TTL_DEFAULT_MS
-                                : Math.min(command.ttlMs(), SrpPacket.TTL_DEFAULT_MS));
-        sign(context, template, command.event(), command.message());
-        Bytes sealed = Bytes.wrap(
-                cipher(context, command.keys()).seal(command.message().shared(), context.random()));
+                .ttlMs(Lifetime.granted(command.ttlMs()));
+        Bytes sealed = seal(context, template, command.keys(), command.event(), after, command.message());
         List<Bytes> ids = new ArrayList<>();
         List<SrpPacket> cut =
                 Fragments.cut(template.build(), sealed, context.epochMs(), Fragments.distinctMeta(sealed));
@@ -105,7 +111,8 @@ final class Publisher {
             ids.add(packet.packetId());
             publishHandler.store(packet, null);
             context.cache.markPublished(packet.packetId());
-            outbox.add(packet.packetId());
+            context.cache.markSpreading(packet.packetId());
+            (cut.size() == 1 ? singles : fragments).add(packet.packetId());
             unsent.add(packet.packetId());
         }
         context.emit(new SrpEvent.Published(command.token(), ids));
@@ -117,18 +124,39 @@ final class Publisher {
         context.emit(new SrpEvent.Failed(token, reason));
     }
 
-    /** Puts the event's name, the signer and the signature into the user fields (§13). */
-    static void sign(SrpContext context, SrpPacket.Builder packet, @Nullable String event, Bytes message) {
-        if (event != null) {
-            packet.usr1(EventSignature.eventHash(event))
-                    .usr2(context.setup.identity().publicKey())
-                    .sig(EventSignature.sign(context.setup.identity(), message));
-        }
+    static int sealBytes(ClusterKeys keys) {
+        return keys.isStrict() ? StrictSeal.OVERHEAD : GroupCipher.OVERHEAD;
     }
 
-    static GroupCipher cipher(SrpContext context, ClusterKeys keys) {
-        Groups.Group group = context.groups.get(keys.subclusterId());
-        return group == null ? Groups.cipher(keys) : group.cipher();
+    /**
+     * Signs and seals a message. In an ordinary group the event's name, the signer and the signature go into the packet's user fields (§13), in
+     * a strict one under the seal (§19).
+     *
+     * @param about the message that it follows, or the one peer that it is for
+     */
+    static Bytes seal(
+            SrpContext context,
+            SrpPacket.Builder packet,
+            ClusterKeys keys,
+            @Nullable String event,
+            Bytes about,
+            Bytes message) {
+        Groups.Group group = context.groups.of(keys);
+        Groups.Strict strict = group.strict();
+        Bytes eventHash = event == null ? SrpPacket.UNSET : EventSignature.eventHash(event);
+        Identity identity = context.setup.identity();
+        if (strict == null) {
+            if (event != null) {
+                packet.usr1(eventHash).usr2(identity.publicKey()).sig(EventSignature.sign(identity, message));
+            }
+            return Bytes.wrap(group.cipher().seal(message.shared(), context.random()));
+        }
+        SrpPacket frame = packet.build();
+        boolean direct = frame.type() == SrpType.STREAM;
+        int lifeMs = direct ? DIRECT_LIFE_MS : (int) (Lifetime.ns(frame.ttlMs()) / 1_000_000);
+        StrictSeal.Letter letter =
+                new StrictSeal.Letter(direct, context.epochMs() + lifeMs, lifeMs, eventHash, about, message);
+        return strict.seal().seal(identity, letter, context.random());
     }
 
     /** One more than the predecessor's clock, and beyond its other successors (§2). */
@@ -151,7 +179,7 @@ final class Publisher {
 
     /** The network has come or changed: what waits may go. */
     void wake() {
-        if (!outbox.isEmpty()) {
+        if (waiting() > 0) {
             nextNs = context.now();
         }
     }
@@ -161,22 +189,23 @@ final class Publisher {
             return;
         }
         nextNs = Env.NEVER;
-        if (!context.ready() || context.peers.where(contacts::alive).isEmpty()) {
+        if (!context.ready() || !context.peers.anyDirect(contacts::alive)) {
             return;
         }
         // Where nobody keeps up, as behind a slow line, the rest waits for an answer.
-        boolean heard = context.peers.count(silence::hears) > 0;
-        while (heard && !outbox.isEmpty() && context.queue.waiting() < QUEUE_LOW) {
-            Bytes id = outbox.remove();
+        boolean heard = context.peers.anyDirect(heartbeats::hears);
+        while (heard && waiting() > 0 && context.queue.waiting() < QUEUE_LOW) {
+            singleWasLast = fragments.isEmpty() || (!singleWasLast && !singles.isEmpty());
+            Bytes id = (singleWasLast ? singles : fragments).remove();
             unsent.remove(id);
             SrpPacket packet = context.cache.handover(id, context.now());
             if (packet != null) {
-                List<KnownPeer> targets = multicast.targets(packet, List.of(), List.of());
+                List<KnownPeer> targets = multicast.firstTargets(packet);
                 multicast.sendTo(packet, targets);
                 targets.forEach(peer -> handovers.published(peer, id));
             }
         }
-        if (!outbox.isEmpty()) {
+        if (waiting() > 0) {
             nextNs = context.now() + PACE_NS;
         }
     }

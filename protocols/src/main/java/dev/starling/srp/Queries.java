@@ -6,6 +6,7 @@ import dev.starling.srp.body.BodyType;
 import dev.starling.srp.body.DecimalField;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import java.util.List;

@@ -10,8 +10,11 @@ import dev.starling.nat.traversal.Observation;
 import dev.starling.nat.traversal.Observations;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +177,8 @@ final class Reflection {
                         || peer.natBits == NatType.UNRESTRICTED.bits()
                         || peer.natBits == NatType.ADDR_RESTRICTED.bits()));
         PeerTable.sample(found, found.size(), context.random());
+        // Whom the user has named is believed before those who came by themselves, and may all be one liar's.
+        found.sort(Comparator.comparing(peer -> !context.budget.isTrusted(peer.endpoint)));
         return found;
     }
 

@@ -27,7 +27,7 @@ public sealed interface SrpCommand {
      *
      * @param event the name of the event layer, or null for a bare packet
      * @param after the packet id of the message that this one follows, or null
-     * @param ttlMs lifetime, at most {@link SrpPacket#TTL_DEFAULT_MS}; 0 for the default
+     * @param ttlMs lifetime, at most 7 days; 0, and anything from 6 to 12 hours, for the default
      * @param confirm whether to find out who holds it (costs about 300 bytes a packet and peer)
      */
     record Publish(

@@ -8,12 +8,17 @@ import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.ComposedIds;
 import dev.starling.srp.cache.PacketCache;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.AddressBudget;
 import dev.starling.srp.sending.NamedAddresses;
+import dev.starling.srp.sending.ReceiveRates;
 import dev.starling.srp.sending.ReferenceQuota;
 import dev.starling.srp.sending.SeenPackets;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sending.SendQueue;
+import dev.starling.srp.sketch.Note;
+import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +63,7 @@ final class SrpContext {
     @Nullable
     Endpoint probeLocal;
 
+    private long nowNs;
     private long busyNs = Long.MIN_VALUE;
     long startedNs;
 
@@ -96,6 +102,13 @@ final class SrpContext {
                 limits.sendQueue(), limits.sendPerSecond(), limits.sendPerSecondPerPeer(), limits.openers()));
     }
 
+    static ReceiveRates rates(SrpConfig.Limits limits) {
+        return new ReceiveRates(
+                new ReceiveRates.Rate(limits.receivePerSecond(), limits.receiveBurst()),
+                new ReceiveRates.Rate(limits.controlPerSecond(), limits.controlBurst()),
+                limits.peers());
+    }
+
     static AddressBudget budget(SrpConfig config) {
         SrpConfig.Timers timers = config.timers();
         return new AddressBudget(new AddressBudget.Limits(
@@ -109,6 +122,7 @@ final class SrpContext {
 
     void enter(Env<? super DatagramOutput<SrpEvent>> current) {
         env = current;
+        nowNs = current.nowNs();
     }
 
     void leave() {
@@ -123,8 +137,9 @@ final class SrpContext {
         return current;
     }
 
+    /** The time of the latest input. */
     long now() {
-        return env().nowNs();
+        return nowNs;
     }
 
     /** A new packet has come or was made. */
@@ -211,7 +226,7 @@ final class SrpContext {
 
     /** Twelve random hexadecimal digits: a ping or reflection id. */
     String nonce() {
-        return String.format("%012x", random().nextLong() & 0xffff_ffff_ffffL);
+        return HexFormat.of().toHexDigits(random().nextLong(), 12);
     }
 
     /**
@@ -232,6 +247,17 @@ final class SrpContext {
     /** Sends to a known peer from the socket that reaches it. */
     boolean send(KnownPeer to, SrpPacket packet, SendClass priority) {
         return send(to, packet.type(), SrpCodec.encode(packet), priority);
+    }
+
+    /** Sends a note to a peer that takes them. It needs no id: nobody passes it on or remembers it. */
+    void send(KnownPeer to, Note note, SendClass priority) {
+        if (to.takesNotes()) {
+            SrpPacket packet = SrpPacket.of(SrpType.SYNC)
+                    .usr3(Note.MARK)
+                    .message(note.encode(to.token))
+                    .build();
+            send(to, packet, priority);
+        }
     }
 
     /** The same for bytes that go to several. */

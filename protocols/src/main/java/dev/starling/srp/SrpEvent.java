@@ -40,7 +40,7 @@ public sealed interface SrpEvent {
      * @param eventHash SHA-256 of the event's name, {@link SrpPacket#UNSET} for a bare packet
      * @param signer the Ed25519 key that the sender claims, {@link SrpPacket#UNSET} if none
      * @param verified whether its signature holds. The reference leaves the first 64 bytes of a message unsigned, so
-     *     this authenticates the rest only
+     *     this authenticates the rest only. In a strict group it is always true, and covers everything
      * @param hops how far the packet that completed the message had come
      */
     record Delivered(

@@ -11,8 +11,14 @@ import dev.starling.nat.Lull;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.cache.Origin;
 import dev.starling.srp.group.GroupId;
-import dev.starling.tables.RateTable;
+import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.Proof;
+import dev.starling.srp.sending.ReceiveRates;
+import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.Note;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -21,6 +27,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +45,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     public static final int PROBE = 1;
 
     private static final int PUBLICATIONS_MAX = 256;
-    private static final int CONNECTED_FACTOR = 4;
 
     /**
      * What does not change in a peer's life.
@@ -52,7 +58,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     public record Link(Bytes peerId, Endpoint endpoint, int natBits, SrpEvent.Path path, boolean indexed) {}
 
     private final SrpContext context;
+    private final Feeds feeds;
     private final Contacts contacts;
+    private final Openings openings;
     private final Reflection reflection;
     private final Bootstraps bootstraps;
     private final Multicast multicast;
@@ -63,11 +71,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Publisher publisher;
     private final Holders holders;
     private final Comparisons comparisons;
+    private final Notes notes;
     private final Queries queries;
     private final Gaps gaps;
     private final Streams streams;
-    private final Rates strangers;
-    private final Rates connected;
+    private final ReceiveRates rates;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     /** A heartbeat to all is cheap, and a chat pauses often. */
     private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
@@ -78,47 +86,30 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** A peer that has done nothing yet. */
     public SrpMachine(Setup setup, SrpConfig config) {
         context = new SrpContext(setup, config);
-        contacts = new Contacts(context, new LinkEvents());
+        SrpConfig.Relay relay = config.relay();
+        // Exactly random targets, or no repair behind them, is what experiments with forwarding alone ask for.
+        boolean chooses = relay.sameCluster() && config.repair().antiEntropy();
+        feeds = new Feeds(context.peers, new FeedEvents(), chooses ? relay.fanout() : 0, setup.indexed());
+        contacts = new Contacts(context, feeds, new LinkEvents());
+        openings = new Openings(context);
         reflection = new Reflection(context, this::reachable);
         contacts.reflection(reflection);
         bootstraps = new Bootstraps(context, contacts);
-        Silence silence = new Silence(context, contacts);
-        multicast = new Multicast(context, silence);
+        Heartbeats heartbeats = contacts.heartbeats;
+        multicast = new Multicast(context, heartbeats, feeds);
         traversal = new Traversal(context, contacts);
         joinHandler = new JoinHandler(context, contacts, multicast, traversal);
-        publishHandler = new PublishHandler(context, multicast, new IntakeEvents());
-        handovers = new Handovers(context, silence);
-        publisher = new Publisher(context, contacts, multicast, publishHandler, handovers, silence);
+        publishHandler = new PublishHandler(context, multicast, openings, new IntakeEvents());
+        handovers = new Handovers(context, heartbeats);
+        publisher = new Publisher(context, contacts, multicast, publishHandler, handovers, heartbeats);
         holders = new Holders(context, contacts, publisher);
         comparisons = new Comparisons(context, contacts, publisher, handovers, holders::compared);
         holders.syncing(comparisons);
+        notes = new Notes(context, contacts.greetings, feeds, comparisons);
         queries = new Queries(context, multicast, this::fetched);
         gaps = new Gaps(context, contacts, publishHandler, comparisons, queries);
         streams = new Streams(context);
-        SrpConfig.Limits limits = context.config.limits();
-        strangers = new Rates(limits, 1);
-        connected = new Rates(limits, CONNECTED_FACTOR);
-    }
-
-    /** Rates of one class of senders, by endpoint: what spreads, and everything else (§11). */
-    private static final class Rates {
-        private static final int ENDPOINTS_MAX = 32_768;
-
-        private final RateTable<Endpoint> spreading;
-        private final RateTable<Endpoint> control;
-
-        Rates(SrpConfig.Limits limits, long factor) {
-            int endpoints = Math.min(4 * limits.peers(), Math.max(ENDPOINTS_MAX, limits.peers()));
-            spreading =
-                    RateTable.perSecond(factor * limits.receivePerSecond(), factor * limits.receiveBurst(), endpoints);
-            control =
-                    RateTable.perSecond(factor * limits.controlPerSecond(), factor * limits.controlBurst(), endpoints);
-        }
-
-        boolean take(Endpoint from, SrpType type, long nowNs) {
-            boolean spreads = type == SrpType.PUBLISH || type == SrpType.JOIN;
-            return (spreads ? spreading : control).take(from, 1, nowNs);
-        }
+        rates = SrpContext.rates(context.config.limits());
     }
 
     /** What follows from the coming and going of peers. */
@@ -128,6 +119,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             traversal.connected(peer);
             joinHandler.connected(peer);
             reflection.candidateHeard();
+            feeds.connected(peer);
             comparisons.connected(peer);
             publisher.wake();
         }
@@ -135,6 +127,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void disconnected(KnownPeer peer) {
             traversal.disconnected(peer);
+            feeds.disconnected(peer);
             if (peer.indexed) {
                 bootstraps.again();
             }
@@ -195,7 +188,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                     context.publicEndpoint = local;
                     context.emit(new SrpEvent.Ready(NatType.UNRESTRICTED, local));
                 }
-                contacts.start();
+                contacts.heartbeats.start();
                 comparisons.start();
                 reflection.start();
             }
@@ -212,7 +205,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Leave(Bytes clusterId, Bytes subclusterId) -> {
                 if (context.groups.leave(new GroupId(clusterId, subclusterId))) {
                     context.cache.markForeign(clusterId, subclusterId);
-                    contacts.tellGroups();
+                    contacts.heartbeats.tellGroups();
                 }
             }
             case SrpCommand.Publish publish -> publish(publish);
@@ -222,10 +215,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Fetch(Bytes packetId) -> gaps.fetch(packetId);
             case SrpCommand.Answer answer -> queries.answer(answer);
             case SrpCommand.Reconnect() -> reconnect();
-            case SrpCommand.Moved() -> contacts.tellWhere();
+            case SrpCommand.Moved() -> contacts.heartbeats.tellWhere();
             case SrpCommand.Mapped(Endpoint outer) -> reflection.mapped(outer);
             case SrpCommand.Stop() -> {
-                contacts.farewell();
+                openings.finish();
+                contacts.heartbeats.farewell();
                 stopped = true;
             }
         }
@@ -244,9 +238,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private void join(ClusterKeys keys) {
         if (context.groups.join(keys)) {
             context.cache.markOwn(keys.clusterId(), keys.subclusterId());
-            publishHandler.deliverCached(Groups.idOf(keys));
+            publishHandler.deliverCached(keys);
             contacts.memberships.joined(Groups.idOf(keys));
-            contacts.tellGroups();
+            contacts.heartbeats.tellGroups();
             joinHandler.soon();
         }
     }
@@ -298,6 +292,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             contacts.announce();
             joinHandler.soon();
             publisher.wake();
+            feeds.choose();
             comparisons.ready();
         }
     }
@@ -335,7 +330,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private boolean withinRate(@Nullable KnownPeer sender, Endpoint from, SrpType type) {
-        return (sender != null && sender.direct() ? connected : strangers).take(from, type, context.now());
+        boolean spreads = type == SrpType.PUBLISH || type == SrpType.JOIN;
+        return rates.take(from, sender != null && sender.direct(), spreads, context.now());
     }
 
     private void dispatch(int socket, Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
@@ -346,7 +342,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         switch (packet.type()) {
             case PUBLISH -> onPublish(from, sender, packet);
             case STREAM -> streams.onStream(from, packet);
-            case SYNC -> comparisons.onSync(from, packet);
+            case SYNC -> notes.onSync(from, sender, packet);
             case QUERY -> queries.onQuery(socket, from, packet);
             case PING, PONG, INTRO, JOIN -> {
                 switch (SrpCodec.body(packet)) {
@@ -382,14 +378,55 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final class IntakeEvents implements PublishHandler.Listener {
         @Override
         public void accepted(SrpPacket packet, Origin origin) {
-            comparisons.active();
-            gaps.filled(packet.packetId());
+            if (origin.live()) {
+                feeds.fresh(packet.packetId(), sender(origin));
+            }
+            comparisons.accepted(origin.live(), feeds.areEnough() && !context.peers.anyUnchoosing());
             gaps.linked(packet, origin);
+        }
+
+        @Override
+        public void again(SrpPacket packet, Origin origin) {
+            feeds.again(packet.packetId(), sender(origin));
+        }
+
+        private @Nullable KnownPeer sender(Origin origin) {
+            Endpoint from = origin.from();
+            return from == null ? null : context.peers.at(from);
         }
 
         @Override
         public void penned(SrpPacket packet, Origin origin) {
             gaps.linked(packet, origin);
+        }
+    }
+
+    /** What feeds know and do here. */
+    private final class FeedEvents implements Feeds.Surroundings {
+        @Override
+        public long now() {
+            return context.now();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return context.random();
+        }
+
+        @Override
+        public boolean alive(KnownPeer peer) {
+            // A peer that does not know its own reachability drops notes, and so do we.
+            return context.ready() && contacts.alive(peer);
+        }
+
+        @Override
+        public void ask(KnownPeer peer, boolean feeder) {
+            context.send(peer, new Note.Feed(feeder), SendClass.CONTROL);
+        }
+
+        @Override
+        public void watched(int missing) {
+            comparisons.missed(missing);
         }
     }
 
@@ -405,10 +442,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             reflection.start();
         }
         if (lull.begins(context.now())) {
-            contacts.tellWhere();
+            contacts.heartbeats.tellWhere();
         }
         bootstraps.tick();
-        contacts.tick();
+        if (contacts.heartbeats.tick()) {
+            feeds.choose();
+        }
+        feeds.tick();
         reflection.tick();
         traversal.tick();
         joinHandler.tick();
@@ -420,6 +460,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         comparisons.tick();
         handovers.tick();
         gaps.tick();
+        openings.tick();
     }
 
     @Override
@@ -428,8 +469,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             return Env.NEVER;
         }
         long next = Math.min(context.queue.nextNs(), context.cache.nextExpiryNs());
-        next = Math.min(next, Math.min(bootstraps.deadlineNs(), contacts.deadlineNs()));
-        next = Math.min(next, lull.deadlineNs());
+        next = Math.min(next, Math.min(bootstraps.deadlineNs(), contacts.heartbeats.deadlineNs()));
+        next = Math.min(next, Math.min(lull.deadlineNs(), Math.min(feeds.deadlineNs(), openings.deadlineNs())));
         next = Math.min(next, Math.min(reflection.deadlineNs(), traversal.deadlineNs()));
         next = Math.min(next, Math.min(joinHandler.deadlineNs(), publisher.deadlineNs()));
         next = Math.min(next, Math.min(holders.deadlineNs(), comparisons.deadlineNs()));
@@ -501,6 +542,24 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return stored.with()
                 .ttlMs(Lifetime.stored(stored.ttlMs(), context.storedAtMs))
                 .build();
+    }
+
+    /** A message of a joined group that is whole in the cache, opened once more; whether it was delivered before or not. */
+    public Optional<SrpEvent.Delivered> read(Bytes packetId) {
+        return Optional.ofNullable(publishHandler.read(packetId));
+    }
+
+    /** The messages that will not be delivered from now on, though they are here: they have been, are our own, or are of an earlier life. */
+    public List<Bytes> past() {
+        List<Bytes> ids = context.cache.ownAndRestored();
+        openings.delivered(ids::add);
+        return ids;
+    }
+
+    /** Whether a connected peer has shown that its id is the hash of its key. */
+    public boolean isProven(Bytes peerId) {
+        KnownPeer peer = context.peers.get(peerId);
+        return peer != null && peer.proof != Proof.NONE;
     }
 
     /** What a later life needs, without the packets. */

@@ -2,8 +2,11 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.identity.Hashes;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
+import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,8 @@ final class Streams {
                     new SrpEvent.Failed(command.token(), "peer " + command.to() + " is not known or not reachable"));
             return;
         }
-        long fragments = 1 + ((long) command.message().length() + SEAL_BYTES) / SrpPacket.MESSAGE_MAX;
+        long fragments =
+                1 + ((long) command.message().length() + Publisher.sealBytes(command.keys())) / SrpPacket.MESSAGE_MAX;
         if (fragments > context.config.limits().fragments()) {
             context.emit(new SrpEvent.Failed(
                     command.token(), "a message of " + command.message().length() + " bytes is too large"));
@@ -42,9 +46,8 @@ final class Streams {
                 .subclusterId(command.keys().subclusterId())
                 .usr3(command.to())
                 .usr4(context.selfId);
-        Publisher.sign(context, template, command.event(), command.message());
-        Bytes sealed = Bytes.wrap(
-                Publisher.cipher(context, command.keys()).seal(command.message().shared(), context.random()));
+        Bytes sealed =
+                Publisher.seal(context, template, command.keys(), command.event(), command.to(), command.message());
         Bytes meta = Fragments.distinctMeta(sealed);
         for (SrpPacket packet : Fragments.cut(template.build(), sealed, context.epochMs(), meta)) {
             context.send(hop, packet, SendClass.STREAM);
@@ -110,6 +113,11 @@ final class Streams {
             head = whole.head();
             sealed = whole.message();
         }
+        Groups.Strict strict = group.strict();
+        if (strict != null) {
+            arriveStrictly(strict, head, sealed, source);
+            return;
+        }
         byte[] plain = open(group.cipher(), sealed.shared(), source.starling ? 1 : SEALS_MAX);
         if (plain == null) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
@@ -126,6 +134,28 @@ final class Streams {
                 head.usr2(),
                 EventSignature.verify(head.usr2(), head.sig(), message),
                 message));
+    }
+
+    /** In a strict group the source is the author, and the author has named us. */
+    private void arriveStrictly(Groups.Strict strict, SrpPacket head, Bytes sealed, KnownPeer source) {
+        StrictSeal.Signed signed = strict.seal().open(sealed);
+        if (signed == null
+                || !signed.letter().direct()
+                || !signed.letter().about().equals(context.selfId)
+                || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().shared())))) {
+            context.reject(SrpRejection.UNSEALABLE, "stream");
+        } else if (Openings.isNew(context, strict, signed)) {
+            context.counters.delivered();
+            context.emit(new SrpEvent.Streamed(
+                    head.clusterId(),
+                    head.subclusterId(),
+                    head.packetId(),
+                    source.id,
+                    Openings.field(signed.letter().eventHash()),
+                    signed.author(),
+                    /* verified= */ true,
+                    signed.letter().payload()));
+        }
     }
 
     /**

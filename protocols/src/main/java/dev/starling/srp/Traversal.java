@@ -8,6 +8,7 @@ import dev.starling.nat.traversal.Attempt;
 import dev.starling.nat.traversal.RandomPorts;
 import dev.starling.nat.traversal.SocketPool;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.peers.KnownPeer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

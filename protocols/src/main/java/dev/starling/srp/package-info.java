@@ -3,17 +3,22 @@
  * gives each input to one of its parts:
  *
  * <pre>
- *   datagram ─► SrpCodec ─► SrpMachine ─┬─ PING, PONG ─► Contacts         who is there: proofs of address, heartbeats
- *                (rates)                │                  Bootstraps       peers that the user named
+ *   datagram ─► SrpCodec ─► SrpMachine ─┬─ PING, PONG ─► Contacts         who is there: proofs of address
+ *                (rates)                │                  Heartbeats       whether they still are
+ *                                       │                  Greetings        ids proven by keys, tokens for notes
+ *                                       │                  Bootstraps       peers that the user named
  *                                       │                  Reflection       what our NAT does
  *                                       │                  Memberships      which peer is in which group
  *                                       ├─ JOIN, INTRO ► JoinHandler      our announcements, and those of others
  *                                       │                  Introductions    bringing two peers together
  *                                       │                  Traversal        getting through to an introduced peer
- *                                       ├─ PUBLISH ────► PublishHandler   verified, cached, delivered, passed on
+ *                                       ├─ PUBLISH ────► PublishHandler   verified, cached, passed on
+ *                                       │                  Openings         opened and delivered
  *                                       │                  Chains           fragments in their order
  *                                       │                  Multicast        which peers get it next
- *                                       ├─ SYNC ───────► Comparisons      what one of two caches lacks
+ *                                       ├─ SYNC ───────► Notes            to whom it goes
+ *                                       │                  Comparisons      what one of two caches lacks, by summaries
+ *                                       │                  Reconciliations  the same by sketches
  *                                       │                  Handovers        sending it
  *                                       ├─ QUERY ──────► Queries          questions and answers
  *                                       │                  Gaps             asking for packets that others link to
@@ -29,6 +34,8 @@
  *   srp ─┬─► srp.body      the JSON of control packets
  *        ├─► srp.cache ─► srp.summary    what is kept, and hashes of it
  *        ├─► srp.group     ids, marks, encryption and signatures
+ *        ├─► srp.peers     who is known, and who feeds whom
+ *        ├─► srp.sketch    differences of caches, and the notes that tell them
  *        ├─► srp.sending   what may leave, and in which order
  *        └─► nat           what NATs do, for any protocol
  * </pre>

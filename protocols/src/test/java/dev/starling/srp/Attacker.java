@@ -125,6 +125,7 @@ final class Attacker {
 
     int send(byte[] data) {
         lan.arrive(endpoint, victim.main, data);
+        lan.run(0);
         return data.length;
     }
 

@@ -67,7 +67,7 @@ class CacheExpiryTest {
     }
 
     @Test
-    void no_packet_lives_longer_than_six_hours_whatever_it_says() {
+    void a_foreign_packet_without_a_lifetime_that_can_be_asked_for_lives_six_hours() {
         Lan lan = new Lan(3);
         Lan.Node seed = seed(lan, SPREAD_ONLY);
         Puppet puppet = new Puppet(lan, 1).meet(seed);
@@ -157,17 +157,18 @@ class CacheExpiryTest {
     }
 
     @Test
-    void a_publication_lives_as_long_as_its_sender_said_and_no_longer_than_six_hours() {
+    void a_publication_lives_as_long_as_its_sender_said_and_no_longer_than_seven_days() {
         Lan lan = Lan.of(8, 1, SPREAD_ONLY);
         lan.run(15 * SECOND);
         Lan.Node node = lan.nodes.get(2);
-        long[] asked = {0, 5000, 100_000_000_000L};
+        long[] asked = {0, 5000, 8 * 3_600_000, 36 * 3_600_000, 100_000_000_000L};
         for (long ttlMs : asked) {
             node.command(new SrpCommand.Publish(1, Lan.KEYS, null, Bytes.utf8("t" + ttlMs), null, ttlMs, false));
         }
         lan.run(100 * Lan.MS);
         assertThat(node.all(SrpEvent.Stored.class))
                 .extracting(event -> event.packet().ttlMs())
-                .containsExactly(SrpPacket.TTL_DEFAULT_MS, 5000L, SrpPacket.TTL_DEFAULT_MS);
+                .containsExactly(
+                        SrpPacket.TTL_DEFAULT_MS, 5000L, SrpPacket.TTL_DEFAULT_MS, 36 * 3_600_000L, 168 * 3_600_000L);
     }
 }

@@ -179,8 +179,10 @@ class EventLayerTest {
         lan.run(SECOND);
         assertThat(node.delivered()).isEmpty();
         node.command(new SrpCommand.Join(Lan.KEYS));
+        lan.run(0);
         assertThat(node.delivered()).containsExactly("early");
         node.command(new SrpCommand.Join(Lan.KEYS));
+        lan.run(0);
         assertThat(node.delivered()).hasSize(1);
     }
 }

@@ -6,6 +6,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -25,6 +25,9 @@ public final class CacheEntry<P> extends Expiring {
     /** Whether this peer has published it lately. */
     boolean published;
 
+    /** Whether it was spreading when it came, not handed over. */
+    boolean spreading;
+
     /** Neighbours in the lists: older and younger one for each slot. */
     @SuppressWarnings("unchecked")
     final @Nullable CacheEntry<P>[] around = (CacheEntry<P>[]) new CacheEntry<?>[2 * CacheList.Slot.COUNT];

@@ -15,7 +15,10 @@ public final class Lifetime {
     /** How long the members of a group keep a message whose publisher has set no ttl of its own: 12 h. */
     public static final long MAX_MS = 2 * DEFAULT_MS;
 
-    /** Peers outside of a packet's group keep it for 6 h at most. */
+    /** The longest life that a publisher can ask for: 7 days. */
+    public static final long LONGEST_MS = 14 * MAX_MS;
+
+    /** Peers outside of a packet's group keep it for 6 h at most, unless more than 12 h were asked for. */
     static final long FOREIGN_MAX_MS = DEFAULT_MS;
 
     private static final long MS = 1_000_000L;
@@ -29,9 +32,21 @@ public final class Lifetime {
 
     private Lifetime() {}
 
-    /** What a packet's ttl grants, nanoseconds. The default says that its publisher has set none, and so does 0. */
-    static long ns(long ttlMs) {
-        return (ttlMs <= 0 || ttlMs == DEFAULT_MS ? MAX_MS : Math.min(ttlMs, MAX_MS)) * MS;
+    /** What a packet's ttl grants, nanoseconds. The default says that its publisher has set none, and so do 0 and what nobody can ask for. */
+    public static long ns(long ttlMs) {
+        return (ttlMs <= 0 || ttlMs == DEFAULT_MS || ttlMs > LONGEST_MS ? MAX_MS : ttlMs) * MS;
+    }
+
+    /** The ttl with which a packet is published: up to 6 h and beyond 12 h what was asked for, else the default. */
+    public static long granted(long askedMs) {
+        return askedMs <= 0 || (askedMs >= DEFAULT_MS && askedMs <= MAX_MS)
+                ? DEFAULT_MS
+                : Math.min(askedMs, LONGEST_MS);
+    }
+
+    /** By how much a packet outlives those with the default. */
+    public static long beyondUsualNs(long ttlMs) {
+        return Math.max(0, ns(ttlMs) - MAX_MS * MS);
     }
 
     /** The ttl of a packet that has so much less to live, or {@link #OVER}. */
@@ -44,7 +59,7 @@ public final class Lifetime {
             return OVER;
         }
         // By chance the rest may look like the default, which would begin anew.
-        return leftMs == DEFAULT_MS ? leftMs - 1 : Math.min(leftMs, MAX_MS);
+        return leftMs == DEFAULT_MS ? leftMs - 1 : Math.min(leftMs, LONGEST_MS);
     }
 
     /** The ttl with which a state folder keeps a packet: the moment at which it ends. */

@@ -2,10 +2,13 @@ package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
+import dev.starling.srp.sketch.Tally;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.srp.summary.SummaryTrie;
 import dev.starling.tables.ExpiryHeap;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * When there is no room the foreign packets go first and those of own groups last, the oldest first among equals, and
  * no cluster or sender displaces others by more than a share: see {@link CacheShares}. A foreign packet never displaces an own one.
  *
- * <p>A packet lives for its ttl, without one twelve hours, at most six outside of own groups, less a random part of up to a
+ * <p>A packet lives for its ttl, without one twelve hours, at most six outside of own groups unless it is longer than twelve, less a random part of up to a
  * quarter: copies that were inserted everywhere in the same second do not all expire in the same second (§19). What is
  * handed on has only what is left of the ttl: see {@link Lifetime}.
  *
@@ -88,6 +91,7 @@ public final class PacketCache<P> {
     private final CacheShares<P> foreign;
     private final ExpiryHeap<CacheEntry<P>> expiry = new ExpiryHeap<>();
     private final SummaryTrie ids = new SummaryTrie();
+    private final Tally tally = new Tally();
     private final Followers<P> followers;
     private long bytes;
     private long inserted;
@@ -175,7 +179,7 @@ public final class PacketCache<P> {
 
     private static long fullNs(long ttlMs, boolean ownCluster) {
         long full = Lifetime.ns(ttlMs);
-        return ownCluster ? full : Math.min(full, Lifetime.FOREIGN_MAX_MS * MS);
+        return ownCluster || Lifetime.beyondUsualNs(ttlMs) > 0 ? full : Math.min(full, Lifetime.FOREIGN_MAX_MS * MS);
     }
 
     private void add(CacheEntry<P> entry) {
@@ -183,6 +187,7 @@ public final class PacketCache<P> {
         account(entry);
         expiry.add(entry);
         ids.add(fields.packetId(entry.packet));
+        tally.add(fields.packetId(entry.packet));
         followers.add(entry);
         bytes += entry.size;
     }
@@ -208,6 +213,7 @@ public final class PacketCache<P> {
         }
         expiry.remove(entry);
         ids.remove(fields.packetId(entry.packet));
+        tally.remove(fields.packetId(entry.packet));
         followers.remove(entry);
         bytes -= entry.size;
     }
@@ -344,6 +350,41 @@ public final class PacketCache<P> {
     /** The ids under a prefix, ascending, at most {@code max}. */
     public List<Bytes> under(String prefix, int max) {
         return ids.under(prefix, max);
+    }
+
+    /** All ids, the oldest first; a view. */
+    public Collection<Bytes> ids() {
+        return Collections.unmodifiableCollection(byId.keySet());
+    }
+
+    /** The ids of the packets that nobody has handed over. */
+    public List<Bytes> ownAndRestored() {
+        List<Bytes> found = new ArrayList<>();
+        byId.forEach((id, entry) -> {
+            if (entry.sender == null) {
+                found.add(id);
+            }
+        });
+        return found;
+    }
+
+    /** What tells how many ids differ from those of another cache. */
+    public Tally tally() {
+        return tally;
+    }
+
+    /** Notes that a cached packet was spreading when it came. */
+    public void markSpreading(Bytes packetId) {
+        CacheEntry<P> entry = byId.get(packetId);
+        if (entry != null) {
+            entry.spreading = true;
+        }
+    }
+
+    /** How long ago a packet came that was spreading then; {@link Long#MAX_VALUE} for any other. */
+    public long spreadingForNs(Bytes packetId, long nowNs) {
+        CacheEntry<P> entry = byId.get(packetId);
+        return entry == null || !entry.spreading ? Long.MAX_VALUE : nowNs - entry.insertedNs;
     }
 
     /** The hash of the summary of everything, as pings carry it. */

@@ -2,8 +2,10 @@ package dev.starling.srp.group;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Ed25519;
+import dev.starling.identity.Identity;
 import dev.starling.identity.SealedBox;
 import dev.starling.identity.X25519;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ public final class GroupCipher {
 
     private static final int SIGNATURE_BYTES = 64;
 
-    private final byte[] signingSeed;
+    private final Identity signer;
     private final byte[] signingKey;
     private final byte[] boxSecret;
     private final byte[] boxKey;
@@ -30,16 +32,16 @@ public final class GroupCipher {
      * @param publicKey that key's public half, its id
      */
     public GroupCipher(Bytes sharedKey, Bytes publicKey) {
-        signingSeed = sharedKey.shared();
+        signer = Identity.ofSeed(sharedKey);
         signingKey = publicKey.shared();
-        boxSecret = X25519.fromEd25519Seed(signingSeed);
+        boxSecret = X25519.fromEd25519Seed(sharedKey.shared());
         boxKey = X25519.publicKey(boxSecret);
     }
 
     /** {@code plain} for the members of the group; draws two ephemeral keys from {@code random}, the inner one first. */
     public byte[] seal(byte[] plain, RandomGenerator random) {
         byte[] inner = SealedBox.seal(plain, boxKey, random);
-        byte[] signature = Ed25519.sign(signingSeed, inner);
+        byte[] signature = signer.sign(inner);
         byte[] signed = Arrays.copyOf(signature, SIGNATURE_BYTES + inner.length);
         System.arraycopy(inner, 0, signed, SIGNATURE_BYTES, inner.length);
         return SealedBox.seal(signed, boxKey, random);
@@ -53,6 +55,10 @@ public final class GroupCipher {
         }
         byte[] signature = Arrays.copyOf(signed, SIGNATURE_BYTES);
         byte[] inner = Arrays.copyOfRange(signed, SIGNATURE_BYTES, signed.length);
-        return Ed25519.verify(signingKey, inner, signature) ? SealedBox.open(inner, boxKey, boxSecret) : null;
+        // Every member has the key, and Ed25519 signs alike each time: making the signature takes a third of checking
+        // it.
+        boolean byMember =
+                MessageDigest.isEqual(signer.sign(inner), signature) || Ed25519.verify(signingKey, inner, signature);
+        return byMember ? SealedBox.open(inner, boxKey, boxSecret) : null;
     }
 }

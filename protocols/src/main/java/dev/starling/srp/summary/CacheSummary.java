@@ -66,6 +66,31 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         return new CacheSummary(prefix, hash, buckets);
     }
 
+    /**
+     * Which of a few ids a bucket with this hash lacks; null when it holds others as well.
+     *
+     * @param ids ascending; all their subsets are tried
+     */
+    public static @Nullable List<Bytes> beyond(List<Bytes> ids, Bytes bucketHash) {
+        List<byte[]> texts =
+                ids.stream().map(id -> Bytes.utf8(id.hex()).shared()).toList();
+        for (int subset = (1 << ids.size()) - 1; subset > 0; subset--) {
+            List<byte[]> held = new ArrayList<>();
+            List<Bytes> lacking = new ArrayList<>();
+            for (int i = 0; i < ids.size(); i++) {
+                if ((subset >> i & 1) == 1) {
+                    held.add(texts.get(i));
+                } else {
+                    lacking.add(ids.get(i));
+                }
+            }
+            if (bucketHash.equals(Bytes.wrap(Hashes.sha1(held.toArray(byte[][]::new))))) {
+                return lacking;
+            }
+        }
+        return null;
+    }
+
     /** The prefix of the bucket with this index, which is one digit longer. */
     public String below(int bucket) {
         return prefix + DIGITS.charAt(bucket);

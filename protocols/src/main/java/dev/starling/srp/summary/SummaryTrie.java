@@ -37,7 +37,7 @@ public final class SummaryTrie {
     private static final int JOIN_MAX = 16;
 
     private static final int GROWTH = 8;
-    private static final int TEXT_IDS = 64;
+    private static final int TEXT_IDS = 4;
 
     /** Both digits of each byte, in the order that {@link #TWO_BYTES} writes. */
     private static final short[] HEX = new short[256];

@@ -1,4 +1,4 @@
-package dev.starling.srp;
+package dev.starling.srp.peers;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -10,12 +10,15 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /** What this peer knows of another one. Mutable; lives in the {@link PeerTable}. */
-final class KnownPeer {
+public final class KnownPeer {
     private static final long SECOND = 1_000_000_000L;
     /** 25 s of a heartbeat of 15; some routers forget after 30. */
     private static final int CALM_SIXTEENTHS = 27;
 
-    enum State {
+    private static final Bytes UNTOLD = Bytes.of((byte) 0);
+
+    /** How it is reached. */
+    public enum State {
         /** Heard of, or asked for a sign of life. */
         KNOWN,
         /** Reached through the peer that introduced it. */
@@ -24,85 +27,104 @@ final class KnownPeer {
         DIRECT
     }
 
-    final Bytes id;
-    Endpoint endpoint;
-    /** The local socket that reaches it. */
-    int socket = SrpMachine.MAIN;
+    public final Bytes id;
+    public Endpoint endpoint;
+    /** The local socket that reaches it; at first the main one. */
+    public int socket;
 
     /** Where it has proven to be as well, while it is not known whether it is still at {@link #endpoint}; what it is sent goes to both. */
     @Nullable
-    Endpoint elsewhere;
+    public Endpoint elsewhere;
 
-    State state = State.KNOWN;
-    int natBits;
-    boolean indexed;
+    public State state = State.KNOWN;
+    public int natBits;
+    public boolean indexed;
     /** Whether it speaks our extensions: set by the marker in its pings, pongs and joins. */
-    boolean starling;
+    public boolean starling;
 
     @Nullable
-    Bytes proxyId;
+    public Bytes proxyId;
 
     /** Last sign of life, {@link Long#MIN_VALUE} for never. */
-    long heardNs = Long.MIN_VALUE;
+    public long heardNs = Long.MIN_VALUE;
 
-    long sentNs = Long.MIN_VALUE;
+    public long sentNs = Long.MIN_VALUE;
     /** When it last returned an unpredictable value from {@link #endpoint}; anything else may be forged. */
-    long provenNs = Long.MIN_VALUE;
+    public long provenNs = Long.MIN_VALUE;
     /** Since when it is {@link State#DIRECT}. */
-    long directNs;
+    public long directNs;
     /** When it was last asked for that. */
-    long beatNs = Long.MIN_VALUE;
+    public long beatNs = Long.MIN_VALUE;
     /** When it last sent a plain ping, and how often it wants to hear from us. */
-    long plainPingNs = Long.MIN_VALUE;
+    public long plainPingNs = Long.MIN_VALUE;
 
-    long heartbeatNs;
-    long syncedNs = Long.MIN_VALUE;
+    public long heartbeatNs;
+    public long syncedNs = Long.MIN_VALUE;
     /** Until when packets from it may be answers to our own summaries. */
-    long syncAnswersUntilNs = Long.MIN_VALUE;
+    public long syncAnswersUntilNs = Long.MIN_VALUE;
 
-    /** Packets sent since it was heard, when that was, and when it was asked for a word: see {@link Silence}. */
-    int unheard;
+    /** Packets sent since it was heard, when that was, and when it was asked for a word. */
+    public int unheard;
 
-    long unheardFromNs = Long.MIN_VALUE;
-    long wordAskedNs = Long.MIN_VALUE;
+    public long unheardFromNs = Long.MIN_VALUE;
+    public long wordAskedNs = Long.MIN_VALUE;
 
     /** The comparison of its cache with ours. */
-    final Comparison comparison = new Comparison();
+    public final Comparison comparison = new Comparison();
+
+    /** What our notes to it begin with, as it has told; 0 for a peer that takes none. */
+    public long token;
+
+    /** How far it has shown that its id is its own, and how often it was asked for that since it is connected. */
+    public Proof proof = Proof.NONE;
+
+    public int proofsAsked;
+
+    /** Whether it chooses who passes packets to it, and so wants none at random. */
+    public boolean choosesFeeders;
+
+    /** Until when it is not asked to be a feeder, having failed as one. */
+    public long shunnedUntilNs = Long.MIN_VALUE;
 
     /** Whether it said last that it has few connections. */
-    boolean lonely;
+    public boolean lonely;
 
     /** Heartbeats in a row without an answer. */
-    int unanswered;
+    public int unanswered;
 
     /** What it last told of its groups ({@link GroupMarks}); unset for peers that tell nothing. */
-    Bytes groupMarks = SrpPacket.UNSET;
+    public Bytes groupMarks = UNTOLD;
 
     /** Where it is, among connected peers; null while it is not connected. */
     PeerTable.@Nullable Network network;
 
     /** The groups in which it has shown itself, and when it last did, the longest known first. */
-    final SequencedMap<GroupId, Long> groups = new LinkedHashMap<>();
+    public final SequencedMap<GroupId, Long> groups = new LinkedHashMap<>();
 
-    KnownPeer(Bytes id, Endpoint endpoint) {
+    public KnownPeer(Bytes id, Endpoint endpoint) {
         this.id = id;
         this.endpoint = endpoint;
     }
 
-    boolean direct() {
+    public boolean direct() {
         return state == State.DIRECT;
     }
 
-    boolean connected() {
+    /** Whether it understands notes. */
+    public boolean takesNotes() {
+        return token != 0;
+    }
+
+    public boolean connected() {
         return state != State.KNOWN;
     }
 
-    boolean heardSince(long ns) {
+    public boolean heardSince(long ns) {
         return heardNs != Long.MIN_VALUE && heardNs >= ns;
     }
 
     /** A reference peer drops a peer that is silent for one of its own periods: keep ahead of it (§4 M). */
-    void learnInterval(long now, long usualNs) {
+    public void learnInterval(long now, long usualNs) {
         if (plainPingNs != Long.MIN_VALUE) {
             long wanted = Math.clamp((now - plainPingNs) * 2 / 5, SECOND, usualNs);
             heartbeatNs = heartbeatNs == 0 ? wanted : Math.min(heartbeatNs, wanted);
@@ -114,7 +136,7 @@ final class KnownPeer {
      * After how long it is asked for a sign of life. While nobody publishes it is left alone as long as routers keep their doors open. One exchange is enough for
      * two, so they take turns, as both have to prove now and then where they are.
      */
-    long period(long usualNs, boolean calm, Bytes selfId) {
+    public long period(long usualNs, boolean calm, Bytes selfId) {
         if (!calm) {
             return heartbeatNs == 0 ? usualNs : heartbeatNs;
         }
@@ -123,14 +145,14 @@ final class KnownPeer {
     }
 
     /** Whether it is in this group, as far as it has told. */
-    boolean isIn(GroupId group) {
+    public boolean isIn(GroupId group) {
         return groups.containsKey(group)
-                || (SrpPacket.isSet(groupMarks) && group.isWhole() && GroupMarks.hold(groupMarks, group));
+                || (!groupMarks.isZero() && group.isWhole() && GroupMarks.hold(groupMarks, group));
     }
 
     /** Whether it has shown itself in any group of this cluster, or of this secret. */
-    boolean isIn(Bytes clusterOrSubcluster) {
-        if (!SrpPacket.isSet(clusterOrSubcluster)) {
+    public boolean isIn(Bytes clusterOrSubcluster) {
+        if (clusterOrSubcluster.isZero()) {
             return false;
         }
         for (GroupId group : groups.keySet()) {

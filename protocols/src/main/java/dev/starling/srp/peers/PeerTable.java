@@ -1,4 +1,4 @@
-package dev.starling.srp;
+package dev.starling.srp.peers;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The known peers, at most a fixed number: by id and by endpoint, and those that are connected also by network and group.
  * Drawing some at random costs the same among ten and among ten thousand, as an indexed peer has them.
  */
-final class PeerTable {
+public final class PeerTable {
     /** One network may hold a quarter of a full table: an attacker has many ports and ids, but few networks. */
     static final int NETWORK_SHARE = 4;
 
@@ -50,48 +50,56 @@ final class PeerTable {
     private final List<KnownPeer> direct = new ArrayList<>();
     private final List<KnownPeer> indexed = new ArrayList<>();
     private int proxied;
+    private int inNetworks;
+    /** Directly connected peers that choose their feeders. */
+    private int choosing;
 
-    PeerTable(int max) {
+    public PeerTable(int max) {
         this.max = max;
     }
 
     @Nullable
-    KnownPeer get(Bytes id) {
+    public KnownPeer get(Bytes id) {
         return byId.get(id);
     }
 
     @Nullable
-    KnownPeer at(Endpoint endpoint) {
+    public KnownPeer at(Endpoint endpoint) {
         return byEndpoint.get(endpoint);
     }
 
-    int size() {
+    public int size() {
         return byId.size();
     }
 
-    Collection<KnownPeer> all() {
+    public Collection<KnownPeer> all() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
     /** Connected peers, direct or not. */
-    int connected() {
+    public int connected() {
         return direct.size() + proxied;
     }
 
     /** Directly connected peers that are not indexed. */
-    int neighbours() {
+    public int neighbours() {
         return direct.size() - indexed.size();
     }
 
+    /** About how many networks they are in; each whose address says nothing counts as one. */
+    int networksOfNeighbours() {
+        return networks.size() + neighbours() - inNetworks;
+    }
+
     /** Connected peers in the network of this address; none where addresses say nothing about who has them. */
-    int inNetworkOf(IpAddress ip) {
+    public int inNetworkOf(IpAddress ip) {
         Network network = networks.get(ip.prefix());
         return network == null ? 0 : network.peers;
     }
 
     /** The peer with this id, added if it is new; null when the table is full. */
     @Nullable
-    KnownPeer add(Bytes id, Endpoint endpoint) {
+    public KnownPeer add(Bytes id, Endpoint endpoint) {
         KnownPeer known = byId.get(id);
         if (known != null) {
             return known;
@@ -107,7 +115,7 @@ final class PeerTable {
 
     /** Of those that are not directly connected the longest silent one, to make room; null when there is none. */
     @Nullable
-    KnownPeer idlest() {
+    public KnownPeer idlest() {
         if (direct.size() == byId.size()) {
             return null;
         }
@@ -127,7 +135,7 @@ final class PeerTable {
      * @param spared peers that stay
      */
     @Nullable
-    KnownPeer crowding(IpAddress newcomer, Predicate<KnownPeer> spared) {
+    public KnownPeer crowding(IpAddress newcomer, Predicate<KnownPeer> spared) {
         Network largest = networks.get(newcomer.prefix());
         if (largest == null || largest.peers < max / NETWORK_SHARE) {
             for (Network network : networks.values()) {
@@ -142,7 +150,7 @@ final class PeerTable {
 
     /** The longest known of the directly connected peers that fit and are not indexed. */
     @Nullable
-    KnownPeer longestKnown(Predicate<KnownPeer> wanted) {
+    public KnownPeer longestKnown(Predicate<KnownPeer> wanted) {
         for (KnownPeer peer : byId.values()) {
             if (peer.direct() && !peer.indexed && wanted.test(peer)) {
                 return peer;
@@ -152,7 +160,7 @@ final class PeerTable {
     }
 
     /** Notes that the peer is now at another endpoint. */
-    void move(KnownPeer peer, Endpoint endpoint, int socket) {
+    public void move(KnownPeer peer, Endpoint endpoint, int socket) {
         byEndpoint.remove(peer.endpoint, peer);
         leaveNetwork(peer);
         peer.endpoint = endpoint;
@@ -164,7 +172,7 @@ final class PeerTable {
     }
 
     /** Notes how the peer is reached. */
-    void state(KnownPeer peer, KnownPeer.State state) {
+    public void state(KnownPeer peer, KnownPeer.State state) {
         boolean before = peer.direct();
         proxied += (state == KnownPeer.State.PROXIED ? 1 : 0) - (peer.state == KnownPeer.State.PROXIED ? 1 : 0);
         peer.state = state;
@@ -172,6 +180,7 @@ final class PeerTable {
             return;
         }
         if (before) {
+            choosesFeeders(peer, false);
             takeOut(direct, peer);
             takeOut(indexed, peer);
             leaveNetwork(peer);
@@ -186,8 +195,19 @@ final class PeerTable {
         }
     }
 
+    /** Notes whether a directly connected peer chooses its feeders. */
+    public void choosesFeeders(KnownPeer peer, boolean value) {
+        choosing += (value ? 1 : 0) - (peer.choosesFeeders ? 1 : 0);
+        peer.choosesFeeders = value;
+    }
+
+    /** Whether any directly connected peer takes its packets from whoever draws it. */
+    public boolean anyUnchoosing() {
+        return choosing < direct.size();
+    }
+
     /** Notes whether it is a publicly reachable peer without a cluster. */
-    void indexed(KnownPeer peer, boolean value) {
+    public void indexed(KnownPeer peer, boolean value) {
         if (peer.indexed != value) {
             peer.indexed = value;
             if (value && peer.direct()) {
@@ -204,6 +224,7 @@ final class PeerTable {
         if (!ip.isLoopback() && !ip.isPrivate()) {
             Network network = networks.computeIfAbsent(ip.prefix(), Network::new);
             network.peers++;
+            inNetworks++;
             peer.network = network;
         }
     }
@@ -211,14 +232,15 @@ final class PeerTable {
     private void leaveNetwork(KnownPeer peer) {
         Network network = peer.network;
         peer.network = null;
+        inNetworks -= network == null ? 0 : 1;
         if (network != null && --network.peers == 0) {
             networks.remove(network.prefix);
         }
     }
 
     /** Notes that the peer has shown itself in a group, or, where there is no subcluster, in a cluster. */
-    void seenIn(KnownPeer peer, GroupId group, long nowNs) {
-        if (!SrpPacket.isSet(group.clusterId()) || byId.get(peer.id) != peer) {
+    public void seenIn(KnownPeer peer, GroupId group, long nowNs) {
+        if (group.clusterId().isZero() || byId.get(peer.id) != peer) {
             return;
         }
         if (peer.groups.put(group, nowNs) == null) {
@@ -230,7 +252,7 @@ final class PeerTable {
     }
 
     /** Notes that the peer is no longer in a group. */
-    void goneFrom(KnownPeer peer, GroupId group) {
+    public void goneFrom(KnownPeer peer, GroupId group) {
         List<KnownPeer> list = members.get(group);
         if (peer.groups.remove(group) != null && list != null) {
             takeOut(list, peer);
@@ -241,11 +263,11 @@ final class PeerTable {
     }
 
     /** How many peers have shown themselves in a group. */
-    int countIn(GroupId group) {
+    public int countIn(GroupId group) {
         return members.getOrDefault(group, List.of()).size();
     }
 
-    void remove(KnownPeer peer) {
+    public void remove(KnownPeer peer) {
         state(peer, KnownPeer.State.KNOWN);
         List.copyOf(peer.groups.keySet()).forEach(group -> goneFrom(peer, group));
         byId.remove(peer.id, peer);
@@ -262,7 +284,17 @@ final class PeerTable {
         }
     }
 
-    List<KnownPeer> where(Predicate<KnownPeer> wanted) {
+    /** Whether any directly connected peer fits. */
+    public boolean anyDirect(Predicate<KnownPeer> wanted) {
+        for (KnownPeer peer : direct) {
+            if (wanted.test(peer)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public List<KnownPeer> where(Predicate<KnownPeer> wanted) {
         List<KnownPeer> found = new ArrayList<>();
         for (KnownPeer peer : byId.values()) {
             if (wanted.test(peer)) {
@@ -272,7 +304,7 @@ final class PeerTable {
         return found;
     }
 
-    int count(Predicate<KnownPeer> wanted) {
+    public int count(Predicate<KnownPeer> wanted) {
         int count = 0;
         for (KnownPeer peer : byId.values()) {
             if (wanted.test(peer)) {
@@ -286,13 +318,13 @@ final class PeerTable {
      * Some of the directly connected peers that fit, at random. One of them is drawn by network, each with the same chance
      * however many peers it has: a peer that fills the table from one network is not all that others get.
      */
-    List<KnownPeer> draw(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
+    public List<KnownPeer> draw(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         List<KnownPeer> drawn = new ArrayList<>(count + 1);
-        boolean apart = false;
+        boolean apart = count == 0;
         for (int i = 0; i < Math.min(direct.size(), TRIES_MAX) && (drawn.size() < count || !apart); i++) {
             Collections.swap(direct, i, i + random.nextInt(direct.size() - i));
             KnownPeer peer = direct.get(i);
-            if (count == 0 || !wanted.test(peer)) {
+            if (!wanted.test(peer)) {
                 continue;
             }
             Network network = peer.network;
@@ -307,12 +339,12 @@ final class PeerTable {
     }
 
     /** Some of the connected indexed peers that fit, at random. */
-    List<KnownPeer> drawIndexed(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
+    public List<KnownPeer> drawIndexed(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         return draw(indexed, count, random, wanted);
     }
 
     /** Some of those that fit and have shown themselves in a group, at random. */
-    List<KnownPeer> drawFrom(GroupId group, int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
+    public List<KnownPeer> drawFrom(GroupId group, int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         List<KnownPeer> list = members.get(group);
         return list == null ? new ArrayList<>() : draw(list, count, random, wanted);
     }
@@ -330,7 +362,7 @@ final class PeerTable {
     }
 
     /** Moves a uniform sample of {@code count} elements to the front of {@code peers} and cuts off the rest. */
-    static List<KnownPeer> sample(List<KnownPeer> peers, int count, RandomGenerator random) {
+    public static List<KnownPeer> sample(List<KnownPeer> peers, int count, RandomGenerator random) {
         int taken = Math.min(count, peers.size());
         for (int i = 0; i < taken; i++) {
             Collections.swap(peers, i, i + random.nextInt(peers.size() - i));

@@ -1,4 +1,4 @@
-package dev.starling.srp;
+package dev.starling.srp.peers;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -8,7 +8,7 @@ import dev.starling.tables.ExpiringMap;
  * Peers that have proven to be somewhere else than before. One forged ping moves nobody (§16): the place that is known is asked first, and given
  * up when it stays silent. Until then both get what is sent, so that whoever has really moved misses nothing.
  */
-final class Moves {
+public final class Moves {
     private static final long SECOND = 1_000_000_000L;
     private static final int MAX = 256;
     /** How long a proven endpoint has to stay silent before another one takes its place. */
@@ -18,23 +18,21 @@ final class Moves {
 
     private record Place(Endpoint endpoint, int socket, int natBits, long sinceNs) {}
 
-    private final SrpContext context;
+    private final PeerTable peers;
     private final ExpiringMap<Bytes, Place> places = new ExpiringMap<>(MAX);
 
-    Moves(SrpContext context) {
-        this.context = context;
+    public Moves(PeerTable peers) {
+        this.peers = peers;
     }
 
     /** A peer has proven to be there, too; it is to be asked where it was. */
-    void seen(KnownPeer peer, Endpoint endpoint, int socket, int natBits) {
-        long now = context.now();
+    public void seen(KnownPeer peer, Endpoint endpoint, int socket, int natBits, long now) {
         places.put(peer.id, new Place(endpoint, socket, natBits, now), now + FORGOTTEN_NS);
         peer.elsewhere = endpoint;
     }
 
     /** Whether the peer was not heard any more where it was: from now on it is where it has last proven to be. */
-    boolean isDone(KnownPeer peer) {
-        long now = context.now();
+    public boolean isDone(KnownPeer peer, long now) {
         Place place = places.get(peer.id, now);
         if (place == null) {
             peer.elsewhere = null;
@@ -48,13 +46,13 @@ final class Moves {
         if (peer.heardSince(place.sinceNs())) {
             return false;
         }
-        context.peers.move(peer, place.endpoint(), place.socket());
+        peers.move(peer, place.endpoint(), place.socket());
         peer.provenNs = place.sinceNs();
         peer.natBits = place.natBits();
         return true;
     }
 
-    void forgetAll() {
+    public void forgetAll() {
         places.clear();
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.srp;
+package dev.starling.srp.cache;
 
 import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param from the endpoint it came from; null for one of our own making or from the last life
  * @param live whether it is spreading now, and not an answer to a question of ours
  */
-record Origin(@Nullable Endpoint from, boolean live) {
-    static final Origin OWN = new Origin(null, true);
-    static final Origin RESTORED = new Origin(null, false);
-}
+public record Origin(@Nullable Endpoint from, boolean live) {}

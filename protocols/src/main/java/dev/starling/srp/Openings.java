@@ -1,0 +1,175 @@
+package dev.starling.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.group.EventSignature;
+import dev.starling.srp.group.ReplayWindow;
+import dev.starling.srp.group.StrictSeal;
+import dev.starling.tables.ExpiringMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages of own groups on their way to the application. Opening one takes a hundred times as long as passing it on, so it waits until
+ * the packet has left, and only a few are opened between two looks at the sockets. Where too many wait, the oldest is opened at once: none is
+ * dropped.
+ */
+final class Openings {
+    private static final int AT_ONCE = 8;
+    private static final int WAITING_MAX = 4096;
+    private static final long WAITING_BYTES_MAX = 8_000_000;
+
+    /** Beyond the time in which a copy is cached or its id remembered, and longer with each replay after that. */
+    private static final long DELIVERED_NS = 3 * Lifetime.MAX_MS * 1_000_000L;
+
+    private static final int DELIVERED_MAX = 16_384;
+
+    /**
+     * A whole message.
+     *
+     * @param packet the only one, or the head
+     */
+    record Sealed(Groups.Group group, SrpPacket packet, Bytes message, long hops) {}
+
+    private final SrpContext context;
+    private final Deque<Sealed> waiting = new ArrayDeque<>(0);
+    /** Messages that were delivered: hours later a copy may be cached and relayed again, but not delivered. */
+    private final ExpiringMap<Bytes, Boolean> delivered = new ExpiringMap<>(DELIVERED_MAX);
+
+    private long bytes;
+    private long sinceNs;
+
+    Openings(SrpContext context) {
+        this.context = context;
+    }
+
+    void add(Sealed sealed) {
+        waiting.add(sealed);
+        bytes += sealed.message().length();
+        sinceNs = context.now();
+        while (waiting.size() > WAITING_MAX || bytes > WAITING_BYTES_MAX) {
+            openOldest();
+        }
+    }
+
+    long deadlineNs() {
+        return waiting.isEmpty() ? Env.NEVER : sinceNs;
+    }
+
+    void tick() {
+        for (int i = 0; i < AT_ONCE && !waiting.isEmpty(); i++) {
+            openOldest();
+        }
+    }
+
+    /** Opens all that waits, as before the end. */
+    void finish() {
+        while (!waiting.isEmpty()) {
+            openOldest();
+        }
+    }
+
+    private void openOldest() {
+        Sealed next = waiting.remove();
+        bytes -= next.message().length();
+        SrpPacket packet = next.packet();
+        long rememberedNs = context.now() + DELIVERED_NS + Lifetime.beyondUsualNs(packet.ttlMs());
+        if (delivered.extend(packet.packetId(), rememberedNs, context.now())) {
+            context.reject(SrpRejection.DUPLICATE);
+            return;
+        }
+        SrpEvent.Delivered event = open(next, /* once= */ true);
+        if (event != null) {
+            delivered.put(packet.packetId(), Boolean.TRUE, rememberedNs);
+            context.learnNames(packet, next.message());
+            context.counters.delivered();
+            context.emit(event);
+        }
+    }
+
+    /** Visits the ids of the messages that were delivered, as far as they are remembered. */
+    void delivered(Consumer<Bytes> visitor) {
+        delivered.forEach(context.now(), (id, yes) -> visitor.accept(id));
+    }
+
+    /** A message of an earlier life is in the cache: its letter is not to be let through again. */
+    void remember(Sealed sealed) {
+        Groups.Strict strict = sealed.group().strict();
+        StrictSeal.Signed signed = strict == null ? null : strict.seal().open(sealed.message());
+        if (strict != null && signed != null) {
+            strict.window().admit(signed);
+        }
+    }
+
+    /**
+     * Null, and counted, for what does not open.
+     *
+     * @param once whether a letter of a strict group has to be new and in its time
+     */
+    SrpEvent.@Nullable Delivered open(Sealed sealed, boolean once) {
+        SrpPacket packet = sealed.packet();
+        Groups.Strict strict = sealed.group().strict();
+        if (strict == null) {
+            byte[] plain = sealed.group().cipher().open(sealed.message().shared());
+            if (plain == null) {
+                context.reject(SrpRejection.UNSEALABLE);
+                return null;
+            }
+            boolean verified = EventSignature.verify(packet.usr2(), packet.sig(), Bytes.wrap(plain));
+            return event(sealed, context.followedBy(packet), packet.usr1(), packet.usr2(), verified, Bytes.wrap(plain));
+        }
+        StrictSeal.Signed signed = strict.seal().open(sealed.message());
+        if (signed == null || signed.letter().direct()) {
+            context.reject(SrpRejection.UNSEALABLE);
+            return null;
+        }
+        StrictSeal.Letter letter = signed.letter();
+        return once && !isNew(context, strict, signed)
+                ? null
+                : event(
+                        sealed,
+                        field(letter.about()),
+                        field(letter.eventHash()),
+                        signed.author(),
+                        /* verified= */ true,
+                        letter.payload());
+    }
+
+    /** Whether a letter is in its time and comes for the first time; counted if not. */
+    static boolean isNew(SrpContext context, Groups.Strict strict, StrictSeal.Signed signed) {
+        if (ReplayWindow.isOver(signed.letter(), context.epochMs())) {
+            context.reject(SrpRejection.STALE, "letter");
+            return false;
+        }
+        if (!strict.window().admit(signed)) {
+            context.reject(SrpRejection.DUPLICATE, "letter");
+            return false;
+        }
+        return true;
+    }
+
+    /** A letter's field as a packet would have it. */
+    static Bytes field(Bytes ofLetter) {
+        return ofLetter.isZero() ? SrpPacket.UNSET : ofLetter;
+    }
+
+    private static SrpEvent.Delivered event(
+            Sealed sealed, Bytes previousId, Bytes eventHash, Bytes signer, boolean verified, Bytes message) {
+        SrpPacket packet = sealed.packet();
+        return new SrpEvent.Delivered(
+                packet.clusterId(),
+                packet.subclusterId(),
+                packet.packetId(),
+                previousId,
+                packet.nextId(),
+                eventHash,
+                signer,
+                verified,
+                sealed.hops(),
+                packet.clock(),
+                message);
+    }
+}

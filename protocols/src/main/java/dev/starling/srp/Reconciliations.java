@@ -1,0 +1,254 @@
+package dev.starling.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.Sketch;
+import dev.starling.tables.RateTable;
+import dev.starling.tables.TokenBucket;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The difference of two Starling peers' caches, by sketches (§18).
+ *
+ * <pre>
+ *   probe: hash, tally  ──►   equal: nothing
+ *                       ◄──   symbols, as many as the tally suggests
+ *   what the other lacks ─►
+ *   want: names         ──►
+ *                       ◄──   what was wanted
+ * </pre>
+ *
+ * Who answers keeps nothing; who asks keeps the symbols until they suffice, and asks for more where they do not.
+ */
+final class Reconciliations {
+    private static final long MS = 1_000_000L;
+    /** Caches that differ by more than these tell are compared by summaries. */
+    private static final int SYMBOLS_MAX = 16_384;
+
+    private static final int OPEN_MAX = 16;
+    private static final int ATTEMPTS_MAX = 4;
+    /** How long the rest of the symbols is waited for, and how long those that were asked for. */
+    private static final long REST_NS = 100 * MS;
+
+    private static final long MORE_NS = 600 * MS;
+    /** Ids that are gone through a second, some 10 % of a core; and by one peer's notes. */
+    private static final long WORK_PER_SECOND = 1_000_000;
+
+    private static final int PEER_SHARE = 4;
+
+    /** Symbols of one peer that have come so far. */
+    private static final class Incoming {
+        final long salt;
+        final long hash;
+        final BitSet known = new BitSet();
+        long[] symbols = new long[0];
+        int attempts;
+        long dueNs;
+
+        Incoming(long salt, long hash) {
+            this.salt = salt;
+            this.hash = hash;
+        }
+    }
+
+    private final SrpContext context;
+    private final Handovers handovers;
+    private final Consumer<KnownPeer> bySummaries;
+    private final Map<KnownPeer, Incoming> open = new LinkedHashMap<>(0);
+    private final TokenBucket work = TokenBucket.perSecond(WORK_PER_SECOND, WORK_PER_SECOND);
+    private final RateTable<Bytes> workFor;
+    private int lastDifference;
+
+    /** @param bySummaries compares with a peer whose cache differs too much for a sketch */
+    Reconciliations(SrpContext context, Handovers handovers, Consumer<KnownPeer> bySummaries) {
+        this.context = context;
+        this.handovers = handovers;
+        this.bySummaries = bySummaries;
+        long share = WORK_PER_SECOND / PEER_SHARE;
+        workFor = RateTable.perSecond(share, 2 * share, context.config.limits().peers());
+    }
+
+    void probe(KnownPeer peer, boolean answer) {
+        Note.Probe probe = new Note.Probe(
+                answer, hash(), context.cache.packets(), context.cache.tally().encode());
+        context.send(peer, probe, SendClass.CONTROL);
+    }
+
+    private long hash() {
+        return ByteBuffer.wrap(context.cache.hash().shared()).getLong();
+    }
+
+    boolean isEqual(Note.Probe probe) {
+        return probe.hash() == hash();
+    }
+
+    /** Whether symbols of this peer are being collected. */
+    boolean goesOn(KnownPeer peer) {
+        return open.containsKey(peer);
+    }
+
+    /** How many ids differed at the latest comparison; then 0 until the next. */
+    int takeLastDifference() {
+        int difference = lastDifference;
+        lastDifference = 0;
+        return difference;
+    }
+
+    /** A peer's cache differs from ours. */
+    void onProbe(KnownPeer peer, Note.Probe probe) {
+        int ours = context.cache.packets();
+        if (ours == 0) {
+            if (!probe.answer()) {
+                probe(peer, true);
+            }
+            return;
+        }
+        if (probe.packets() == 0) {
+            if (mayWork(peer, 0)) {
+                handovers.plan(peer, context.cache.ids());
+            }
+            return;
+        }
+        long least = Math.abs((long) probe.packets() - ours);
+        long differences = Math.clamp(context.cache.tally().differences(probe.tally()), least, least + 2L * ours);
+        if (differences > SYMBOLS_MAX / 2) {
+            bySummaries.accept(peer);
+            return;
+        }
+        tell(peer, context.random().nextLong(), 0, Sketch.symbolsFor((int) differences));
+    }
+
+    void onMore(KnownPeer peer, Note.More more) {
+        tell(peer, more.salt(), more.hash() == hash() ? more.from() : 0, more.end());
+    }
+
+    private void tell(KnownPeer peer, long salt, int from, int wanted) {
+        int end = Math.min(wanted, SYMBOLS_MAX);
+        if (!mayWork(peer, end)) {
+            return;
+        }
+        long[] symbols = new Sketch(context.cache.ids(), salt).symbols(end);
+        for (int at = from; at < end; at += Note.SYMBOLS_MAX) {
+            List<Long> some = Arrays.stream(symbols, at, Math.min(end, at + Note.SYMBOLS_MAX))
+                    .boxed()
+                    .toList();
+            context.send(peer, new Note.Symbols(salt, hash(), at, end, some), SendClass.SYNC);
+        }
+    }
+
+    /** A small note makes us go through the whole cache: no peer gets more than its share of that. */
+    private boolean mayWork(KnownPeer peer, int symbols) {
+        long cost = Math.min(WORK_PER_SECOND / PEER_SHARE, context.cache.packets() + 4L * symbols + 1);
+        if (workFor.take(peer.id, cost, context.now()) && work.take(cost, context.now())) {
+            return true;
+        }
+        context.reject(SrpRejection.RATE, "sketches for " + peer.endpoint);
+        return false;
+    }
+
+    void onSymbols(KnownPeer peer, Note.Symbols note) {
+        if (note.end() > SYMBOLS_MAX
+                || note.symbols().isEmpty()
+                || note.from() + note.symbols().size() > note.end()) {
+            context.reject(SrpRejection.BAD_BODY, "symbols");
+            return;
+        }
+        Incoming before = open.get(peer);
+        if (before == null && open.size() >= OPEN_MAX && note.symbols().size() < note.end()) {
+            context.reject(SrpRejection.TABLE_FULL, "sketches");
+            return;
+        }
+        Incoming incoming = before;
+        if (incoming == null || incoming.salt != note.salt() || incoming.hash != note.hash()) {
+            incoming = new Incoming(note.salt(), note.hash());
+            incoming.attempts = before == null ? 0 : before.attempts;
+        }
+        if (incoming.symbols.length < note.end()) {
+            incoming.symbols = Arrays.copyOf(incoming.symbols, note.end());
+        }
+        for (int i = 0; i < note.symbols().size(); i++) {
+            incoming.symbols[note.from() + i] = note.symbols().get(i);
+            incoming.known.set(note.from() + i);
+        }
+        incoming.dueNs = context.now() + REST_NS;
+        open.put(peer, incoming);
+        if (incoming.known.cardinality() == incoming.symbols.length) {
+            decode(peer, incoming);
+        }
+    }
+
+    private void decode(KnownPeer peer, Incoming incoming) {
+        open.remove(peer);
+        int count = incoming.symbols.length;
+        if (!peer.direct() || !mayWork(peer, count)) {
+            return;
+        }
+        Sketch.Difference difference =
+                new Sketch(context.cache.ids(), incoming.salt).against(incoming.symbols, incoming.known);
+        if (difference != null) {
+            settle(peer, incoming.salt, difference);
+            return;
+        }
+        int gap = incoming.known.nextClearBit(0);
+        if (gap == SYMBOLS_MAX) {
+            bySummaries.accept(peer);
+        } else if (++incoming.attempts < ATTEMPTS_MAX && open.size() < OPEN_MAX) {
+            int end = gap < count ? count : Math.min(SYMBOLS_MAX, count + Math.max(Note.SYMBOLS_MAX, count / 2));
+            incoming.dueNs = context.now() + MORE_NS;
+            open.put(peer, incoming);
+            context.send(peer, new Note.More(incoming.salt, incoming.hash, gap, end), SendClass.CONTROL);
+        } else {
+            context.reject(SrpRejection.BAD_BODY, "symbols that tell no difference");
+        }
+    }
+
+    private void settle(KnownPeer peer, long salt, Sketch.Difference difference) {
+        List<Long> names = difference.theirs();
+        lastDifference = difference.ours().size() + names.size();
+        handovers.plan(peer, difference.ours());
+        for (int at = 0; at < names.size(); at += Note.NAMES_MAX) {
+            List<Long> some = names.subList(at, Math.min(names.size(), at + Note.NAMES_MAX));
+            context.send(peer, new Note.Want(salt, some), SendClass.CONTROL);
+        }
+    }
+
+    void onWant(KnownPeer peer, Note.Want want) {
+        if (mayWork(peer, 0)) {
+            handovers.plan(peer, new Sketch(context.cache.ids(), want.salt()).named(want.names()));
+        }
+    }
+
+    long deadlineNs() {
+        long next = Env.NEVER;
+        if (!open.isEmpty()) {
+            for (Incoming incoming : open.values()) {
+                next = Math.min(next, incoming.dueNs);
+            }
+        }
+        return next;
+    }
+
+    void tick() {
+        if (context.now() < deadlineNs()) {
+            return;
+        }
+        new LinkedHashMap<>(open).forEach((peer, incoming) -> {
+            if (incoming.dueNs <= context.now()) {
+                decode(peer, incoming);
+            }
+        });
+    }
+
+    void clear() {
+        open.clear();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.starling.srp.group;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Ed25519;
+import dev.starling.identity.Hashes;
+import dev.starling.identity.Identity;
+import dev.starling.identity.SecretBox;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encryption of a strict group (docs/protocol/srp.md §19): a secret box around the author's key, the author's signature and the
+ * letter. The signature covers the group, the box's nonce and all of the letter, so that another member can neither change a byte nor make a
+ * second message of it; outsiders see neither author nor event.
+ */
+public final class StrictSeal {
+    private static final int KEY_BYTES = 32;
+    private static final int SIGNATURE_BYTES = 64;
+    private static final int SIGNED_AT = KEY_BYTES + SIGNATURE_BYTES;
+    private static final int PAYLOAD_AT = SIGNED_AT + 1 + Long.BYTES + Integer.BYTES + 2 * KEY_BYTES;
+
+    /** How many bytes sealing adds. */
+    public static final int OVERHEAD = SecretBox.OVERHEAD + PAYLOAD_AT;
+
+    /**
+     * What an author says.
+     *
+     * @param direct whether it is for one peer, and not for the group
+     * @param endsMs when it is no longer to be believed, milliseconds since 1970
+     * @param lifeMs how long before that it was written
+     * @param eventHash 32 bytes, all zero for none
+     * @param about the message that it follows, or the peer that a direct one is for; 32 bytes, all zero for none
+     */
+    public record Letter(boolean direct, long endsMs, int lifeMs, Bytes eventHash, Bytes about, Bytes payload) {}
+
+    /** @param nonce what tells it from the author's other letters */
+    public record Signed(Bytes author, Bytes nonce, Letter letter) {}
+
+    private final Bytes purpose;
+    private final SecretBox box;
+
+    /** The seal of the group with these ids. */
+    public StrictSeal(Bytes sharedKey, GroupId group) {
+        purpose = Bytes.concat(Bytes.utf8("starling srp letter"), group.clusterId(), group.subclusterId());
+        box = new SecretBox(Hashes.hkdfSha256(sharedKey.shared(), purpose.shared(), SecretBox.KEY_BYTES));
+    }
+
+    /** The id of the strict group of a secret: nothing connects it with that of the ordinary one. */
+    public static Bytes subclusterId(Bytes sharedKey) {
+        return Bytes.wrap(Hashes.hkdfSha256(
+                sharedKey.shared(), Bytes.utf8("starling srp strict group").shared(), KEY_BYTES));
+    }
+
+    public Bytes seal(Identity author, Letter letter, RandomGenerator random) {
+        byte[] nonce = new byte[SecretBox.NONCE_BYTES];
+        random.nextBytes(nonce);
+        byte[] plain = new byte[PAYLOAD_AT + letter.payload().length()];
+        ByteBuffer.wrap(plain)
+                .put(author.publicKey().shared())
+                .position(SIGNED_AT)
+                .put((byte) (letter.direct() ? 1 : 0))
+                .putLong(letter.endsMs())
+                .putInt(letter.lifeMs())
+                .put(Arrays.copyOf(letter.eventHash().shared(), KEY_BYTES))
+                .put(Arrays.copyOf(letter.about().shared(), KEY_BYTES))
+                .put(letter.payload().shared());
+        System.arraycopy(author.sign(digest(nonce, plain)), 0, plain, KEY_BYTES, SIGNATURE_BYTES);
+        return Bytes.wrap(box.seal(nonce, plain));
+    }
+
+    private byte[] digest(byte[] nonce, byte[] plain) {
+        byte[] hash = Hashes.sha256(nonce, Arrays.copyOfRange(plain, SIGNED_AT, plain.length));
+        return Bytes.concat(purpose, Bytes.wrap(hash)).shared();
+    }
+
+    /** Null when it is not of this group, or not as its author has signed it. */
+    public @Nullable Signed open(Bytes sealed) {
+        byte[] plain = box.open(sealed.shared());
+        if (plain == null || plain.length < PAYLOAD_AT) {
+            return null;
+        }
+        Bytes all = Bytes.wrap(plain);
+        Bytes author = all.slice(0, KEY_BYTES);
+        Bytes nonce = sealed.slice(0, SecretBox.NONCE_BYTES);
+        byte[] signature = Arrays.copyOfRange(plain, KEY_BYTES, SIGNED_AT);
+        if (!Ed25519.verify(author.shared(), digest(nonce.shared(), plain), signature)) {
+            return null;
+        }
+        int aboutAt = PAYLOAD_AT - KEY_BYTES;
+        Letter letter = new Letter(
+                plain[SIGNED_AT] != 0,
+                ByteBuffer.wrap(plain).getLong(SIGNED_AT + 1),
+                ByteBuffer.wrap(plain).getInt(SIGNED_AT + 1 + Long.BYTES),
+                all.slice(aboutAt - KEY_BYTES, aboutAt),
+                all.slice(aboutAt, PAYLOAD_AT),
+                all.slice(PAYLOAD_AT, plain.length));
+        return new Signed(author, nonce, letter);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.starling.srp.sending;
+
+import dev.starling.core.Endpoint;
+import dev.starling.tables.RateTable;
+
+/** How many datagrams are taken from one endpoint: of those that spread, and of all others (docs/protocol/srp.md §11). */
+public final class ReceiveRates {
+    private static final int ENDPOINTS_MAX = 32_768;
+    private static final int CONNECTED_FACTOR = 4;
+
+    /** What a stranger may send; connected peers may send four times as much. */
+    public record Rate(long perSecond, long burst) {
+        private RateTable<Endpoint> table(int factor, int endpoints) {
+            return RateTable.perSecond(factor * perSecond, factor * burst, endpoints);
+        }
+    }
+
+    private final RateTable<Endpoint> spreadingOfStrangers;
+    private final RateTable<Endpoint> controlOfStrangers;
+    private final RateTable<Endpoint> spreading;
+    private final RateTable<Endpoint> control;
+
+    /** @param peers the most known peers */
+    public ReceiveRates(Rate ofSpreading, Rate ofControl, int peers) {
+        int endpoints = Math.min(4 * peers, Math.max(ENDPOINTS_MAX, peers));
+        spreadingOfStrangers = ofSpreading.table(1, endpoints);
+        controlOfStrangers = ofControl.table(1, endpoints);
+        spreading = ofSpreading.table(CONNECTED_FACTOR, endpoints);
+        control = ofControl.table(CONNECTED_FACTOR, endpoints);
+    }
+
+    /** Whether a datagram is taken; counts it if so. */
+    public boolean take(Endpoint from, boolean connected, boolean spreads, long nowNs) {
+        RateTable<Endpoint> ofStrangers = spreads ? spreadingOfStrangers : controlOfStrangers;
+        RateTable<Endpoint> ofConnected = spreads ? spreading : control;
+        return (connected ? ofConnected : ofStrangers).take(from, 1, nowNs);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.starling.srp.sketch;
+
+import dev.starling.core.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set of packet ids as a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh 2024): an endless row of symbols, of which
+ * some 1.4 for each id that two sets do not share tell these ids.
+ *
+ * <p>An id counts by a <em>name</em> of 40 bits that depends on a salt, so that nobody can make ids that collide. Its word is the name and 24
+ * bits of the name's hash; symbol i is the exclusive or of the words that fall into it, each with the chance 1 / (1 + i/2). The paper's symbols also
+ * count their words, to tell on which side one is: here the decoder looks into its own set, and a symbol has eight bytes.
+ */
+public final class Sketch {
+    /** The length of a name. */
+    public static final int NAME_BYTES = 5;
+
+    private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * NAME_BYTES;
+    private static final long STEP = 0x9e3779b97f4a7c15L;
+
+    /**
+     * What only one of two sets has.
+     *
+     * @param ours the ids that only we have
+     * @param theirs the names of those that only the other has
+     */
+    public record Difference(List<Bytes> ours, List<Long> theirs) {}
+
+    private final Bytes[] ids;
+    private final long[] names;
+
+    /** @param all ids of at least 16 bytes */
+    public Sketch(Collection<Bytes> all, long salt) {
+        ids = all.toArray(Bytes[]::new);
+        names = new long[ids.length];
+        for (int i = 0; i < ids.length; i++) {
+            ByteBuffer id = ByteBuffer.wrap(ids[i].shared());
+            names[i] = mix(mix(id.getLong() ^ salt) ^ id.getLong()) >>> CHECK_BITS;
+        }
+    }
+
+    /** How many symbols tell a difference in nineteen of twenty cases, when a {@link Tally} says that it has so many ids. */
+    public static int symbolsFor(int differences) {
+        return 12 + (int) (2.5 * differences);
+    }
+
+    /** The last step of SplitMix64. */
+    private static long mix(long value) {
+        long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
+        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+        return z ^ (z >>> 31);
+    }
+
+    private static long word(long name) {
+        return name << CHECK_BITS | mix(name + STEP) >>> (Long.SIZE - CHECK_BITS);
+    }
+
+    /** The first symbols. */
+    public long[] symbols(int count) {
+        long[] symbols = new long[count];
+        for (long name : names) {
+            toggle(word(name), symbols, null);
+        }
+        return symbols;
+    }
+
+    /** Puts a word into its symbols, or takes it out of them. */
+    private static void toggle(long word, long[] symbols, @Nullable Deque<Integer> changed) {
+        long state = word;
+        for (long at = 0; at < symbols.length; ) {
+            symbols[(int) at] ^= word;
+            if (changed != null) {
+                changed.add((int) at);
+            }
+            state += STEP;
+            double uniform = ((mix(state) >>> 32) + 1) / 0x1p32;
+            at += Math.max(1, (long) Math.ceil((at + 1.5) * (1 / Math.sqrt(uniform) - 1)));
+        }
+    }
+
+    /**
+     * What differs from a set with these first symbols; null when they do not suffice.
+     *
+     * @param known which of them have come; without the first it cannot be said that nothing is left
+     */
+    public @Nullable Difference against(long[] theirs, BitSet known) {
+        long[] left = symbols(theirs.length);
+        Deque<Integer> open = new ArrayDeque<>();
+        for (int i = 0; i < left.length; i++) {
+            left[i] ^= theirs[i];
+            open.add(i);
+        }
+        Set<Long> found = new LinkedHashSet<>();
+        while (!open.isEmpty()) {
+            int at = open.remove();
+            long name = left[at] >>> CHECK_BITS;
+            if (known.get(at) && left[at] != 0 && left[at] == word(name)) {
+                // Made-up symbols could tell the same names for ever.
+                if (!found.add(name) || found.size() > left.length) {
+                    return null;
+                }
+                toggle(left[at], left, open);
+            }
+        }
+        if (!known.get(0) || left[0] != 0) {
+            return null;
+        }
+        List<Bytes> ours = new ArrayList<>();
+        for (int i = 0; i < names.length && !found.isEmpty(); i++) {
+            if (found.remove(names[i])) {
+                ours.add(ids[i]);
+            }
+        }
+        return new Difference(ours, List.copyOf(found));
+    }
+
+    /** The ids that have these names. */
+    public List<Bytes> named(Collection<Long> wanted) {
+        Set<Long> set = new HashSet<>(wanted);
+        List<Bytes> found = new ArrayList<>();
+        for (int i = 0; i < names.length; i++) {
+            if (set.contains(names[i])) {
+                found.add(ids[i]);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.starling.srp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import dev.starling.srp.sketch.Note;
+import dev.starling.srp.summary.CacheSummary;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Starling peers compare caches by sketches (§18). */
+class ReconciliationsTest {
+    private static final long SECOND = 1000 * Lan.MS;
+
+    private final Lan lan = new Lan(1);
+
+    private static void hold(Lan.Node node, String name, int count) {
+        List<SrpPacket> packets =
+                IntStream.range(0, count).mapToObj(i -> Puppet.opaque(name + i)).toList();
+        node.command(new SrpCommand.Restore(new SrpState(List.of(), packets, 0)));
+    }
+
+    private void meet(int common, int onlyOne, int onlyOther) {
+        Lan.Node one = lan.seedNode();
+        Lan.Node other = lan.seedNode();
+        hold(one, "common", common);
+        hold(other, "common", common);
+        hold(one, "one", onlyOne);
+        hold(other, "other", onlyOther);
+        one.command(new SrpCommand.AddBootstrap(other.main));
+    }
+
+    private Stream<SrpPacket> sent(SrpType type) {
+        return lan.nodes.stream()
+                .flatMap(node -> Puppet.sent(node, type).stream())
+                .map(Puppet.Sent::packet);
+    }
+
+    @Test
+    void equal_caches_cost_one_small_datagram_and_no_answer() {
+        meet(500, 0, 0);
+        lan.run(60 * SECOND);
+        assertThat(sent(SrpType.SYNC).map(packet -> Note.decode(packet.message())))
+                .hasAtLeastOneElementOfType(Note.Probe.class)
+                .doesNotHaveAnyElementsOfTypes(Note.Symbols.class, Note.Want.class);
+        assertThat(sent(SrpType.SYNC)).allMatch(packet -> packet.message().length() <= 40);
+    }
+
+    @Test
+    void a_thousand_differences_among_six_thousand_are_settled_within_a_second_and_each_packet_is_sent_once() {
+        meet(5500, 500, 500);
+        lan.run(SECOND);
+        assertThat(lan.nodes).allMatch(node -> node.machine.cachePackets() == 6500);
+        assertThat(sent(SrpType.PUBLISH)).hasSize(1000);
+    }
+
+    @Test
+    void symbols_that_are_lost_are_asked_for_again() {
+        meet(1000, 200, 200);
+        int[] seen = new int[1];
+        Puppet.lose(
+                lan,
+                sent -> sent.packet().type() == SrpType.SYNC
+                        && Note.decode(sent.packet().message()) instanceof Note.Symbols some
+                        && some.from() == 0
+                        && seen[0]++ < 2);
+        lan.run(2 * SECOND);
+        assertThat(seen[0]).isGreaterThan(2);
+        assertThat(lan.nodes).allMatch(node -> node.machine.cachePackets() == 1400);
+    }
+
+    @Test
+    void caches_with_nothing_in_common_become_equal_by_summaries() {
+        meet(0, 6000, 6000);
+        lan.run(60 * SECOND);
+        assertThat(lan.nodes).allMatch(node -> node.machine.cachePackets() == 12_000);
+    }
+
+    @Test
+    void a_difference_that_stays_is_looked_at_ever_more_rarely() {
+        SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(200 * 512));
+        Lan.Node one = lan.seedNode(small);
+        Lan.Node other = lan.seedNode();
+        hold(other, "other", 1000);
+        one.command(new SrpCommand.AddBootstrap(other.main));
+        lan.run(1200 * SECOND);
+        lan.nodes.forEach(node -> node.sent.clear());
+        lan.run(600 * SECOND);
+        assertThat(sent(SrpType.SYNC).filter(packet -> Note.decode(packet.message()) instanceof Note.Probe))
+                .hasSizeBetween(1, 10);
+    }
+
+    @Test
+    void what_a_small_bucket_of_the_reference_lacks_is_found_without_asking() {
+        List<Bytes> ids = Stream.of("a", "b", "c")
+                .map(name -> Puppet.opaque(name).packetId())
+                .sorted()
+                .toList();
+        Bytes outer = Bytes.wrap(
+                Hashes.sha1(Bytes.utf8(ids.get(0).hex() + ids.get(2).hex()).shared()));
+        assertThat(CacheSummary.beyond(ids, outer)).containsExactly(ids.get(1));
+        assertThat(CacheSummary.beyond(ids.subList(0, 2), outer)).isNull();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.starling.srp.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import org.junit.jupiter.api.Test;
+
+class ReplayWindowTest {
+    private final ReplayWindow window = new ReplayWindow();
+
+    private static StrictSeal.Signed letter(String author, long writtenMs, int lifeMs) {
+        return new StrictSeal.Signed(
+                Bytes.utf8(author),
+                Bytes.utf8(writtenMs + "/" + lifeMs),
+                new StrictSeal.Letter(false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+    }
+
+    @Test
+    void letters_pass_once_and_in_any_order() {
+        assertThat(window.admit(letter("ann", 20, 1000))).isTrue();
+        assertThat(window.admit(letter("ann", 10, 1000))).isTrue();
+        assertThat(window.admit(letter("bob", 20, 1000))).isTrue();
+        assertThat(window.admit(letter("ann", 20, 1000))).isFalse();
+    }
+
+    @Test
+    void a_flood_of_anothers_letters_opens_nothing_to_a_replay_and_closes_nothing_that_is_new() {
+        window.admit(letter("ann", 20, 1_000_000));
+        for (int i = 0; i < 20_000; i++) {
+            window.admit(letter("eve", i, 1000));
+        }
+        assertThat(window.admit(letter("ann", 20, 1_000_000))).isFalse();
+        assertThat(window.admit(letter("ann", 21, 1_000_000))).isTrue();
+        assertThat(window.admit(letter("ann", 22, 1000))).isTrue();
+    }
+}
