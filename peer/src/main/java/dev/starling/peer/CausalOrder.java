@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <pre>{@code cluster.subscribe(CausalOrder.of(message -> show(message)));}</pre>
  *
- * At most {@code waitingMax} messages wait. When one more would have to, the message that came first is handed on without
+ * It has no clock: {@link Cluster#subscribeInOrder} adds a time-out. At most {@code waitingMax} messages wait. When one more would have to, the message that came first is handed on without
  * its predecessor, which may never come: it has expired, or never was. {@link #overtaken()} counts those. Of the
  * messages handed on, the last {@code rememberedMax} are known as predecessors. One message at a time, as subscriptions
  * do.
@@ -77,6 +77,38 @@ public final class CausalOrder implements Consumer<Message> {
         }
     }
 
+    /** The message with this id counts as handed on: it is an own one, or came before. */
+    public void assume(Bytes packetId) {
+        if (!waiting.containsKey(packetId)) {
+            remember(packetId);
+            List<Message> next = followers.remove(packetId);
+            if (next != null) {
+                next.forEach(this::handOn);
+            }
+        }
+    }
+
+    private void remember(Bytes packetId) {
+        handedOn.add(packetId);
+        if (handedOn.size() > rememberedMax) {
+            handedOn.removeFirst();
+        }
+    }
+
+    /** Hands this message on now if it waits, after those of its predecessors that wait, too. */
+    public void release(Bytes packetId) {
+        Message first = waiting.get(packetId);
+        // A stranger may link messages in a circle.
+        for (int steps = 0; first != null; steps++) {
+            Message before = first.previousId().map(waiting::get).orElse(null);
+            if (before == null || steps > waiting.size()) {
+                overtake(first);
+                return;
+            }
+            first = before;
+        }
+    }
+
     private void overtake(Message message) {
         overtaken++;
         waiting.remove(message.packetId());
@@ -97,10 +129,7 @@ public final class CausalOrder implements Consumer<Message> {
         while (!ready.isEmpty()) {
             Message message = ready.remove();
             waiting.remove(message.packetId());
-            handedOn.add(message.packetId());
-            if (handedOn.size() > rememberedMax) {
-                handedOn.removeFirst();
-            }
+            remember(message.packetId());
             List<Message> next = followers.remove(message.packetId());
             if (next != null) {
                 ready.addAll(next);

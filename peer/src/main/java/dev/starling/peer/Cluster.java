@@ -2,6 +2,8 @@ package dev.starling.peer;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.ClusterKeys;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -37,6 +39,47 @@ public interface Cluster {
 
     /** The messages of one event name. */
     Subscription subscribe(String event, Consumer<Message> handler);
+
+    /**
+     * Every message of the group in causal order: none before the one that it follows ({@link PublishOptions#after}), which is asked for
+     * meanwhile.
+     *
+     * @param patience after which a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait
+     */
+    default Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group has no causal order");
+    }
+
+    /**
+     * A message of the group by its id: from the own cache, or else from neighbours, who are asked for some seconds. One that comes is delivered
+     * to the subscriptions as well. Stays pending while nobody has it.
+     *
+     * @throws IllegalArgumentException when the id has not 32 bytes
+     */
+    default Pending<Message> fetch(Bytes packetId) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot be asked for a message");
+    }
+
+    /**
+     * Tells some members of a strict group the keys with which it goes on without the others. The message lives for seven days; join the next
+     * group yourself, and keep its {@link ClusterKeys#sharedKey()} as you have kept this one's.
+     *
+     * @param next from a secret that nobody can guess
+     * @param members their Ed25519 keys, as {@link Message#signer()} has them; at most 10,000
+     * @throws IllegalArgumentException when a group is not strict, or a key is none
+     */
+    default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot change its keys");
+    }
+
+    /**
+     * The keys of the next group, whenever the member with this Ed25519 key tells them to this peer; others' word is not taken.
+     *
+     * @throws IllegalArgumentException when this group is not strict
+     */
+    default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot change its keys");
+    }
 
     /**
      * Sends to one known peer, directly or by its proxy; unreliable.

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param previousId the message that this one follows, if any
  * @param eventHash SHA-256 of the event's name; empty bytes for a bare packet
  * @param signer the sender's Ed25519 key as it claims, empty if none
- * @param verified whether the signature holds; version 6 leaves the first 64 bytes of a message unsigned
+ * @param verified whether the signature holds; version 6 leaves the first 64 bytes of a message unsigned, except in a
+ *     {@linkplain dev.starling.srp.ClusterKeys#strict() strict} group, where nothing else is delivered
  * @param hops how many peers it has passed
  */
 public record Message(

@@ -16,20 +16,32 @@ import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpPacket;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One group that a peer has joined. */
 final class JoinedCluster implements Cluster {
+    private static final int ID_BYTES = 32;
+    private static final int FETCHES_MAX = 4096;
+    private static final Duration PATIENCE_MIN = Duration.ofMillis(10);
+    private static final Duration ROTATION_LIVES = Duration.ofDays(7);
+
     private final SrpHost peer;
     private final ClusterKeys keys;
     private final List<Mailbox<Message>> messages = new CopyOnWriteArrayList<>();
     private final List<Mailbox<StreamMessage>> streams = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
+    private final List<Ordered> ordered = new CopyOnWriteArrayList<>();
+    /** Guards itself. */
+    private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
     JoinedCluster(SrpHost peer, ClusterKeys keys) {
         this.peer = peer;
@@ -79,6 +91,79 @@ final class JoinedCluster implements Cluster {
                 handler.accept(message);
             }
         });
+    }
+
+    @Override
+    public Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
+        if (patience.compareTo(PATIENCE_MIN) < 0) {
+            throw new IllegalArgumentException("the patience is at least 10 ms, not " + patience.toMillis() + " ms");
+        }
+        Ordered subscription =
+                new Ordered(peer.driver(), name("messages in order"), patience, handler, ordered::remove);
+        ordered.add(subscription);
+        peer.withMachine(machine -> subscription.assume(machine.past()));
+        return subscription;
+    }
+
+    @Override
+    public Pending<Message> fetch(Bytes packetId) {
+        if (packetId.length() != ID_BYTES) {
+            throw new IllegalArgumentException("a packet id has 32 bytes, not " + packetId.length());
+        }
+        Pending<Message> wanted;
+        Pending<Message> givenUp = null;
+        synchronized (fetches) {
+            wanted = fetches.computeIfAbsent(
+                    packetId, id -> new Pending<>(peer.driver().waitPoint()));
+            if (fetches.size() > FETCHES_MAX) {
+                givenUp = fetches.pollFirstEntry().getValue();
+            }
+        }
+        if (givenUp != null) {
+            givenUp.fail(new PeerException(
+                    PeerException.Code.BUSY,
+                    "the message has not come, and " + FETCHES_MAX + " others were asked for since"));
+        }
+        peer.command(new SrpCommand.Fetch(packetId));
+        peer.withMachine(machine -> machine.read(packetId)
+                .filter(event -> event.clusterId().equals(keys.clusterId())
+                        && event.subclusterId().equals(keys.subclusterId()))
+                .ifPresent(event -> fetched(SrpHost.messageOf(event))));
+        return wanted;
+    }
+
+    private void fetched(Message message) {
+        Pending<Message> wanted;
+        synchronized (fetches) {
+            wanted = fetches.remove(message.packetId());
+        }
+        if (wanted != null) {
+            wanted.complete(message);
+        }
+    }
+
+    @Override
+    public Publication rotate(ClusterKeys next, Collection<Bytes> members) {
+        requireStrict(keys);
+        requireStrict(next);
+        return publish(PublishOptions.DEFAULT.event(Rotation.EVENT).ttl(ROTATION_LIVES), Rotation.write(next, members));
+    }
+
+    @Override
+    public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
+        requireStrict(keys);
+        return subscribe(Rotation.EVENT, message -> {
+            if (message.signer().equals(owner)) {
+                Rotation.read(message.payload(), peer.identity()).ifPresent(handler);
+            }
+        });
+    }
+
+    private static void requireStrict(ClusterKeys keys) {
+        if (!keys.isStrict()) {
+            throw new IllegalArgumentException("only in a strict group it is sure who tells new keys, and " + keys
+                    + " is none; use keys.strict()");
+        }
     }
 
     private String name(String what) {
@@ -148,6 +233,13 @@ final class JoinedCluster implements Cluster {
 
     void delivered(Message message) {
         messages.forEach(mailbox -> mailbox.put(message));
+        ordered.forEach(subscription -> subscription.put(message));
+        fetched(message);
+    }
+
+    /** An own message is not delivered, but others follow it. */
+    void published(Bytes packetId) {
+        ordered.forEach(subscription -> subscription.assume(List.of(packetId)));
     }
 
     void streamed(SrpEvent.Streamed event) {
@@ -177,5 +269,12 @@ final class JoinedCluster implements Cluster {
         streams.forEach(Mailbox::close);
         questions.forEach(Mailbox::close);
         answers.forEach(Mailbox::close);
+        ordered.forEach(Ordered::close);
+        List<Pending<Message>> open;
+        synchronized (fetches) {
+            open = List.copyOf(fetches.values());
+            fetches.clear();
+        }
+        open.forEach(wanted -> wanted.fail(new PeerException(PeerException.Code.CLOSED, "the group has been left")));
     }
 }

@@ -54,6 +54,7 @@ public final class SrpHost {
     /** The largest datagram of the protocol, and some. */
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
+    private final Identity identity;
     private final String label;
     private final PeerOptions options;
     private final WorldDriver driver;
@@ -81,6 +82,7 @@ public final class SrpHost {
 
     /** Nothing runs yet. */
     public SrpHost(Identity identity, String label, PeerOptions options, WorldDriver driver) {
+        this.identity = identity;
         this.label = label;
         this.options = options;
         this.driver = driver;
@@ -159,6 +161,10 @@ public final class SrpHost {
         return driver;
     }
 
+    Identity identity() {
+        return identity;
+    }
+
     String label() {
         return label;
     }
@@ -178,6 +184,11 @@ public final class SrpHost {
     /** Runs a task between two inputs of the machine. */
     void onLoop(Runnable task) {
         run().onLoop(task);
+    }
+
+    /** The same for one that looks at the machine. */
+    void withMachine(Consumer<SrpMachine> task) {
+        onLoop(() -> task.accept(machine));
     }
 
     /** Sends a command or says why it cannot be. */
@@ -377,8 +388,8 @@ public final class SrpHost {
         linksChanged.signal();
     }
 
-    private void delivered(SrpEvent.Delivered event) {
-        Message message = new Message(
+    static Message messageOf(SrpEvent.Delivered event) {
+        return new Message(
                 event.clusterId(),
                 event.subclusterId(),
                 event.packetId(),
@@ -388,6 +399,10 @@ public final class SrpHost {
                 event.verified(),
                 event.hops(),
                 event.message());
+    }
+
+    private void delivered(SrpEvent.Delivered event) {
+        Message message = messageOf(event);
         JoinedCluster cluster = joined(event.clusterId(), event.subclusterId());
         if (cluster != null) {
             cluster.delivered(message);
@@ -399,6 +414,7 @@ public final class SrpHost {
 
     /** Stored means durable where there is a store: what is acknowledged survives the process. */
     private void published(SrpEvent.Published event) {
+        joined().forEach(cluster -> cluster.published(event.packetIds().getFirst()));
         if (store == null) {
             requests.published(event, true);
         } else {

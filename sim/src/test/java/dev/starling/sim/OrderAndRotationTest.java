@@ -1,0 +1,124 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import dev.starling.peer.Cluster;
+import dev.starling.peer.Message;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PublishOptions;
+import dev.starling.srp.ClusterKeys;
+import dev.starling.srp.SrpConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a group offers beyond messages as they come: causal order, a message by its id, and new keys. */
+class OrderAndRotationTest {
+    private static final Duration MOMENT = Duration.ofSeconds(5);
+    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
+    private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
+    private final Peer ann = peer(config -> config);
+    private final Peer bob = peer(config -> config);
+    private final List<String> read = new ArrayList<>();
+
+    private Peer peer(UnaryOperator<SrpConfig> change) {
+        Peer peer = world.peer(options -> options.listen("0.0.0.0:0")
+                .bootstrap(seed.localEndpoint().toString())
+                .srp(change));
+        peer.cluster(KEYS);
+        world.run(MOMENT);
+        return peer;
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private static Bytes say(Peer peer, String text, PublishOptions options) {
+        return peer.cluster(KEYS)
+                .publish(options, Bytes.utf8(text).shared())
+                .stored()
+                .await(MOMENT)
+                .orElseThrow();
+    }
+
+    @Test
+    void a_chain_is_read_in_its_order_where_it_arrives_in_any() {
+        List<String> arrived = new ArrayList<>();
+        bob.cluster(KEYS).subscribe(message -> arrived.add(message.text()));
+        bob.cluster(KEYS).subscribeInOrder(Duration.ofSeconds(30), message -> read.add(message.text()));
+        world.jitter(Duration.ofMillis(200));
+        List<String> said = new ArrayList<>();
+        PublishOptions next = PublishOptions.DEFAULT;
+        for (int i = 0; i < 20; i++) {
+            said.add("line " + i);
+            next = next.after(say(ann, said.getLast(), next));
+        }
+        world.run(MOMENT);
+        assertThat(arrived).hasSize(20).isNotEqualTo(said);
+        assertThat(read).isEqualTo(said);
+    }
+
+    @Test
+    void nothing_waits_for_an_own_message_or_one_from_before_the_subscription() {
+        Bytes early = say(ann, "early", PublishOptions.DEFAULT);
+        world.run(MOMENT);
+        bob.cluster(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
+        Bytes own = say(bob, "question", PublishOptions.DEFAULT);
+        say(ann, "answer", PublishOptions.DEFAULT.after(own));
+        say(ann, "afterthought", PublishOptions.DEFAULT.after(early));
+        world.run(MOMENT);
+        assertThat(read).containsExactlyInAnyOrder("answer", "afterthought");
+    }
+
+    @Test
+    void when_the_patience_ends_what_waits_comes_without_its_predecessor_and_in_order() {
+        bob.cluster(KEYS).subscribeInOrder(Duration.ofSeconds(8), message -> read.add(message.text()));
+        Bytes orphan = say(ann, "orphan", PublishOptions.DEFAULT.after(Bytes.fromHex("ab".repeat(32))));
+        say(ann, "its child", PublishOptions.DEFAULT.after(orphan));
+        world.run(Duration.ofSeconds(8));
+        assertThat(read).isEmpty();
+        world.run(Duration.ofSeconds(2));
+        assertThat(read).containsExactly("orphan", "its child");
+    }
+
+    @Test
+    void a_message_is_fetched_by_its_id_from_the_own_cache_or_from_neighbours() {
+        Bytes small = say(ann, "small", PublishOptions.DEFAULT);
+        Bytes large = say(ann, "large ".repeat(600), PublishOptions.DEFAULT);
+        world.run(MOMENT);
+        Cluster late = peer(config -> config.repair(config.repair().none())).cluster(KEYS);
+        assertThat(ann.cluster(KEYS).fetch(small).await(MOMENT).map(Message::text))
+                .contains("small");
+        assertThat(late.fetch(small).await(MOMENT).map(Message::text)).contains("small");
+        assertThat(late.fetch(large).await(MOMENT).map(Message::text)).contains("large ".repeat(600));
+        assertThat(late.fetch(Bytes.fromHex("ab".repeat(32))).await(MOMENT)).isEmpty();
+    }
+
+    @Test
+    void new_keys_reach_those_whom_the_owner_names_and_nobody_else_is_believed() {
+        Peer eve = peer(config -> config);
+        Bytes owner = ann.identity().publicKey();
+        List<ClusterKeys> bobs = new ArrayList<>();
+        List<ClusterKeys> eves = new ArrayList<>();
+        bob.cluster(KEYS).onRotation(owner, bobs::add);
+        eve.cluster(KEYS).onRotation(owner, eves::add);
+        ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
+        List<Bytes> staying = List.of(bob.identity().publicKey());
+        eve.cluster(KEYS).rotate(ClusterKeys.derive("club", "eve's").strict(), staying);
+        ann.cluster(KEYS).rotate(next, staying);
+        world.run(MOMENT);
+        assertThat(bobs).containsExactly(next);
+        assertThat(eves).isEmpty();
+        assertThatThrownBy(() -> ann.cluster("club", "secret").rotate(next, staying))
+                .hasMessageContaining("keys.strict()");
+    }
+}
