@@ -19,6 +19,8 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.address to
             info.picocli;
+    opens dev.starling.cli.bench to
+            info.picocli;
     opens dev.starling.cli.compute to
             info.picocli;
     opens dev.starling.cli.find to

@@ -22,5 +22,7 @@ module dev.starling.testbed {
             dev.starling.apps;
     exports dev.starling.testbed.observe;
     exports dev.starling.testbed.overlay;
+    exports dev.starling.testbed.srp to
+            dev.starling.apps;
     exports dev.starling.testbed.web;
 }

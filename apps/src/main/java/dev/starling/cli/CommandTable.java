@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
 import dev.starling.cli.find.FindCommand;
@@ -65,6 +66,7 @@ final class CommandTable {
             new Commands.Entry("testbed", TestbedCommand::new),
             new Commands.Entry("simulate", SimulateCommand::new),
             new Commands.Entry("lab", LabCommand::new),
+            new Commands.Entry("bench", BenchCommand::new),
             new Commands.Entry("inspect", InspectCommand::new),
             new Commands.Entry("completion", CompletionCommand::new)));
 

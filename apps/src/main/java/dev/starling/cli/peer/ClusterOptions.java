@@ -20,6 +20,12 @@ final class ClusterOptions {
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     Secret secret = new Secret();
 
+    @Option(
+            names = "--strict",
+            order = 4,
+            description = "The strict group of that name: every byte is signed by its author. Starling peers only.")
+    boolean strict;
+
     /** One of them. */
     static final class Secret {
         @Option(
@@ -52,7 +58,8 @@ final class ClusterOptions {
         if (name == null || name.isEmpty()) {
             throw command.usage("which group? Say --cluster NAME");
         }
-        return ClusterKeys.derive(name, secretOr(name, command));
+        ClusterKeys keys = ClusterKeys.derive(name, secretOr(name, command));
+        return strict ? keys.strict() : keys;
     }
 
     private String secretOr(String name, CliCommand command) {

@@ -87,6 +87,15 @@ public final class PublishCommand extends CliCommand {
             description = "How long to try, e.g. 500ms, 30s or 2m. Default: 15s.")
     private Duration timeout = Duration.ofSeconds(15);
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            order = 24,
+            converter = Durations.class,
+            description =
+                    "How long peers keep it: below 6h, or beyond 12h up to 168h. Default: members 12h, others 6h.")
+    private @Nullable Duration ttl;
+
     public PublishCommand(Shell shell) {
         super(shell);
     }
@@ -104,6 +113,7 @@ public final class PublishCommand extends CliCommand {
         if (event.isEmpty()) {
             throw usage("--event is empty; leave it out for \"message\"");
         }
+        PublishOptions options = options();
         byte[] message = message();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         // Nobody reads here: what the group has said before stays where it is.
@@ -114,19 +124,32 @@ public final class PublishCommand extends CliCommand {
                 network,
                 listen,
                 o -> o.clusterId(keys.clusterId()).srp(withoutHistory))) {
-            publish(session, console, keys, message);
+            publish(session, console, keys, options, message);
             return ExitCode.DONE;
         }
     }
 
-    private void publish(PeerSession session, Console console, ClusterKeys keys, byte[] message) {
+    private PublishOptions options() {
+        PublishOptions options = PublishOptions.DEFAULT.event(event).confirm(true);
+        if (ttl == null) {
+            return options;
+        }
+        boolean usual = ttl.toHours() >= 6 && ttl.compareTo(Duration.ofHours(12)) <= 0;
+        if (usual || ttl.toMillis() < 1 || ttl.compareTo(Duration.ofDays(7)) > 0) {
+            throw usage("--ttl is below 6h, or beyond 12h up to 168h, not " + Durations.text(ttl)
+                    + "; without it members keep a message for 12h");
+        }
+        return options.ttl(ttl);
+    }
+
+    private void publish(
+            PeerSession session, Console console, ClusterKeys keys, PublishOptions options, byte[] message) {
         Duration until = session.world().elapsed().plus(timeout);
         var cluster = session.peer().cluster(keys);
         if (session.await(session.peer().ready(), until).isEmpty()) {
             throw new CommandFailed(network.noAnswer(timeout));
         }
-        Publication publication =
-                cluster.publish(PublishOptions.DEFAULT.event(event).confirm(true), message);
+        Publication publication = cluster.publish(options, message);
         Bytes packetId = session.await(publication.stored(), until)
                 .orElseThrow(() -> new CommandFailed("the message was not stored within " + Durations.text(timeout)));
         if (!session.await(time -> publication.awaitHolders(holders, time), until)) {

@@ -35,6 +35,7 @@ public final class SimulateCommand extends CliCommand {
     /** The simulations. A new one is one line here. */
     private static final Commands SIMULATIONS = new Commands(List.of(
             new Commands.Entry("srp", SrpSimulation::new),
+            new Commands.Entry("srp-claims", SrpClaimsSimulation::new),
             new Commands.Entry("gossip", GossipSimulation::new),
             new Commands.Entry("rumor", RumorSimulation::new),
             new Commands.Entry("flood", FloodSimulation::new),

@@ -1,0 +1,71 @@
+package dev.starling.cli.bench;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Progress;
+import dev.starling.testbed.srp.Figure;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** Prints figures of the Stream Relay Protocol as they come, a row each, and counts those that miss their aims. */
+public final class FigureTable implements Consumer<Figure> {
+    /** For help texts. */
+    public static final String JSON =
+            "With --json each row is {\"event\":\"figure\",\"name\",\"claim\",\"source\",\"value\",\"unit\",\"aim\",\"runs\",\"holds\"},"
+                    + " the last line {\"event\":\"summary\",\"aims\",\"missed\"}.";
+
+    private final Console console;
+    private final Progress progress;
+    private boolean begun;
+    private int aims;
+    private int missed;
+
+    public FigureTable(Console console, Progress progress) {
+        this.console = console;
+        this.progress = progress;
+    }
+
+    @Override
+    public void accept(Figure figure) {
+        progress.clear();
+        String head = begun ? "" : row("claim", "source", "measured", "aim", "runs", "") + "\n";
+        begun = true;
+        aims += figure.aim().isSet() ? 1 : 0;
+        missed += figure.holds() ? 0 : 1;
+        console.result(
+                () -> json(figure),
+                () -> head
+                        + row(
+                                figure.what(),
+                                figure.source(),
+                                figure.measured(),
+                                figure.aim().toString(),
+                                Integer.toString(figure.runs()),
+                                figure.verdict()));
+    }
+
+    private static String row(String claim, String source, String measured, String aim, String runs, String verdict) {
+        return String.format(Locale.ROOT, "%-62s %-18s %10s %10s %4s  %s", claim, source, measured, aim, runs, verdict)
+                .stripTrailing();
+    }
+
+    private static JsonLine json(Figure figure) {
+        return JsonLine.event("figure")
+                .with("name", figure.name())
+                .with("claim", figure.what())
+                .with("source", figure.source())
+                .with("value", figure.value())
+                .with("unit", figure.unit())
+                .with("aim", figure.aim().toString())
+                .with("runs", figure.runs())
+                .with("holds", figure.holds());
+    }
+
+    /** Says how many aims were met; returns whether all were. */
+    public boolean end() {
+        console.result(
+                () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
+                () -> (aims - missed) + " of " + aims + " aims are met");
+        return missed == 0;
+    }
+}

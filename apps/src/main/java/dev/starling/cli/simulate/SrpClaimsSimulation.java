@@ -1,0 +1,79 @@
+package dev.starling.cli.simulate;
+
+import dev.starling.cli.bench.FigureTable;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.testbed.srp.Claims;
+import dev.starling.testbed.srp.Findings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling simulate srp-claims}. */
+@Command(
+        header = "What is claimed of the Stream Relay Protocol, and whether it holds.",
+        description = {
+            "Spread and idle cost in the world of the protocol's document, churn, a day's absence among eight times as many peers, a large message, and"
+                    + " attacks. Dearer experiments get fewer runs; all of it takes some ten minutes of two cores. The exit code is 1 where an aim is missed.",
+            "",
+            FigureTable.JSON
+        },
+        footer = {
+            "  starling simulate srp-claims --only spread --runs 5 --sizes 128",
+            "  starling simulate srp-claims --only spread --sizes 1024,4096,10000 --report claims.html"
+        })
+final class SrpClaimsSimulation extends Simulation {
+    @Option(
+            names = "--only",
+            paramLabel = "LIST",
+            split = ",",
+            description = "Some of spread, churn, absence, large, attacks. Default: all.")
+    private List<Claims.Part> only = List.of();
+
+    @Option(
+            names = "--sizes",
+            paramLabel = "LIST",
+            split = ",",
+            description =
+                    "Numbers of peers for spread and churn besides --peers; 10000 needs 3 GB of heap. Default: 1024.")
+    private List<Integer> sizes = List.of();
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Where the page with table and plots goes. Default: ${DEFAULT-VALUE}.")
+    private Path report = Path.of("srp-claims.html");
+
+    SrpClaimsSimulation(Shell shell) {
+        super(shell, 128, 100);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        Claims.Plan plan = new Claims.Plan(
+                only.isEmpty() ? Set.of(Claims.Part.values()) : Set.copyOf(only),
+                peers(),
+                sizes.isEmpty() ? List.of(1024) : sizes,
+                firstSeed,
+                runs);
+        Path folder = report.toAbsolutePath().getParent();
+        if (Files.isDirectory(report) || folder == null || !Files.isWritable(folder)) {
+            throw new IllegalArgumentException("--report names a file in a folder that can be written, not " + report);
+        }
+        FigureTable table = new FigureTable(console, progress);
+        Findings findings = Claims.run(plan, progress, table);
+        try {
+            Files.writeString(report, findings.html());
+        } catch (IOException e) {
+            throw new CommandFailed("cannot write " + report + ": " + e.getMessage());
+        }
+        console.note("the same with plots: " + report);
+        return table.end();
+    }
+}

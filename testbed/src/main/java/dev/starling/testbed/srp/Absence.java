@@ -1,0 +1,228 @@
+package dev.starling.testbed.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.identity.Identity;
+import dev.starling.sim.NatKind;
+import dev.starling.srp.ClusterKeys;
+import dev.starling.srp.SrpCodec;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpConfig;
+import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpMachine;
+import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bob publishes and leaves for good; a day later Alice comes for the first time. Everybody else is there for eight hours a day, with a state
+ * folder, and a third of them never come back after their first stay. The seeds keep nothing.
+ *
+ * <p>The machines, their caches and their datagrams are the real ones. So that a day takes minutes, heartbeats and idle comparisons are {@value
+ * #SLOWER} times as rare as they are, and since routers would forget their doors by then, all peers have public addresses.
+ */
+final class Absence {
+    static final int SLOWER = 40;
+    static final int GROUP_MEMBERS = 8;
+
+    private static final int HOUR_S = 3600;
+    private static final int DAY_S = 24 * HOUR_S;
+    private static final int STAY_S = 8 * HOUR_S;
+    private static final long ASKED_MS = Duration.ofHours(36).toMillis();
+    private static final long SHORT_MS = Duration.ofHours(2).toMillis();
+    private static final int ENDING = 10;
+    private static final int JUNK_CLUSTERS = 8;
+    private static final int JUNK_A_SECOND = 200;
+
+    /**
+     * One day.
+     *
+     * @param found of the packets with 36 h to live, how many Alice got within two minutes
+     * @param replication the share of the peers that are there at the end which hold such a packet, mean over the packets
+     * @param transmissions PUBLISH datagrams of the day, a packet and peer
+     * @param outlived copies of packets whose time is over, at the end
+     * @param fullness of the caches at the end, mean
+     * @param copies the replication at the end of each hour
+     */
+    record Day(
+            int found, double replication, double transmissions, long outlived, double fullness, List<Double> copies) {}
+
+    /** Somebody with a state folder. */
+    private static final class Person {
+        final Identity identity;
+        final ClusterKeys group;
+        final Map<Bytes, SrpPacket> folder = new LinkedHashMap<>();
+        boolean returns;
+
+        @Nullable
+        Resident life;
+
+        Person(Identity identity, ClusterKeys group) {
+            this.identity = identity;
+            this.group = group;
+        }
+    }
+
+    private final SrpConfig config = slowed(SrpConfig.DEFAULT);
+    private final Town town;
+    private final List<Person> people = new ArrayList<>();
+    private final List<ClusterKeys> groups = new ArrayList<>();
+    private final List<Bytes> lasting = new ArrayList<>();
+    private final List<Bytes> ending = new ArrayList<>();
+    private long transmissions;
+
+    private Absence(long seed) {
+        town = new Town(
+                seed,
+                config.repair(config.repair().none()).limits(config.limits().cacheBytes(1)));
+    }
+
+    private static SrpConfig slowed(SrpConfig config) {
+        SrpConfig.Repair repair = config.repair();
+        return config.timers(config.timers().keepalive(SLOWER * config.timers().keepalive()))
+                .repair(new SrpConfig.Repair(
+                        repair.firstContactSync(),
+                        repair.antiEntropy(),
+                        repair.activePeriod(),
+                        SLOWER * repair.idlePeriod(),
+                        repair.activeFor(),
+                        repair.gaps(),
+                        repair.syncWindow(),
+                        repair.rebroadcast()));
+    }
+
+    /** @param junkBytes of foreign traffic, which comes after Bob's packets and lives as long */
+    static Day run(int peers, int packets, long junkBytes, long seed) {
+        return new Absence(seed).day(peers, packets, junkBytes);
+    }
+
+    private Day day(int peers, int packets, long junkBytes) {
+        for (int i = 0; i < peers; i++) {
+            if (i % GROUP_MEMBERS == 0) {
+                groups.add(ClusterKeys.derive("absence", "group " + i));
+            }
+            Person person = new Person(Identity.generate(town.random), groups.getLast());
+            person.returns = i % 3 != 0;
+            people.add(person);
+            // Each has an hour of the day at which to come; a third are there already.
+            int comesS = (int) ((i + town.random.nextDouble()) * DAY_S / peers * (GROUP_MEMBERS + 3) % DAY_S);
+            if (comesS + STAY_S > DAY_S) {
+                after(town.random.nextInt(60), () -> come(person, comesS + STAY_S - DAY_S + 600));
+            }
+            after(comesS + 660, () -> come(person, STAY_S));
+        }
+        town.run(120);
+        bob(packets);
+        int junk = flood(junkBytes);
+        List<Double> copies = new ArrayList<>();
+        for (int hour = 0; hour < 24; hour++) {
+            town.run(HOUR_S);
+            copies.add(replication());
+        }
+        List<Person> there = there();
+        long outlived = there.stream()
+                .mapToLong(person ->
+                        ending.stream().filter(person.folder::containsKey).count())
+                .sum();
+        double fullness = town.residents.stream()
+                .mapToDouble(each ->
+                        each.machine.cacheBytes() / (double) config.limits().cacheBytes())
+                .average()
+                .orElse(0);
+        town.residents.forEach(each -> transmissions += each.count("out.publish"));
+        double cost = transmissions / (double) (packets + 2 * ENDING + junk) / peers;
+        return new Day(alice(), copies.getLast(), cost, outlived, fullness, copies);
+    }
+
+    private void after(int seconds, Runnable task) {
+        town.simulator.at(town.nowNs() + seconds * Town.SECOND, task);
+    }
+
+    private void come(Person person, int forS) {
+        Resident before = person.life;
+        if (before != null && (before.goneNs == Long.MAX_VALUE || !person.returns)) {
+            return;
+        }
+        Resident life = town.resident(person.identity, config, NatKind.OPEN, before);
+        life.watcher = event -> {
+            if (event instanceof SrpEvent.Stored stored) {
+                person.folder.put(stored.packet().packetId(), life.machine.forStore(stored.packet()));
+            } else if (event instanceof SrpEvent.Removed removed) {
+                removed.packetIds().forEach(person.folder::remove);
+            }
+        };
+        person.life = life;
+        town.start(life, new SrpState(List.of(), List.copyOf(person.folder.values()), 0), person.group);
+        after(forS, () -> {
+            transmissions += life.count("out.publish");
+            town.residents.remove(life);
+            life.kill();
+        });
+    }
+
+    private Resident visitor() {
+        return town.start(
+                town.resident(Identity.generate(town.random), config, NatKind.OPEN, null),
+                SrpState.EMPTY,
+                groups.getFirst());
+    }
+
+    private void bob(int packets) {
+        Resident bob = visitor();
+        town.run(10);
+        for (int i = 0; i < packets + 2 * ENDING; i++) {
+            bob.group = groups.get(i % groups.size());
+            long ttlMs = i < packets ? ASKED_MS : i % 2 == 0 ? SHORT_MS : 0;
+            (i < packets ? lasting : ending).add(bob.publish(Bytes.utf8("letter " + i), ttlMs));
+            town.simulator.run(Duration.ofMillis(20));
+        }
+        town.run(10);
+        transmissions += bob.count("out.publish");
+        town.residents.remove(bob);
+        bob.kill();
+    }
+
+    private int flood(long bytes) {
+        int packets = 0;
+        for (long sent = 0; sent < bytes; packets++) {
+            byte[] data =
+                    SrpCodec.encode(Junk.packet(town.random, Junk.group(packets % JUNK_CLUSTERS), SrpPacket.MESSAGE_MAX)
+                            .ttlMs(ASKED_MS)
+                            .build());
+            Endpoint stranger = new Endpoint(IpAddress.parse("198.18.0.1"), 9000);
+            town.any(town.residents).give(new DatagramInput.Received<>(SrpMachine.MAIN, stranger, data));
+            town.simulator.run(Duration.ofSeconds(1).dividedBy(JUNK_A_SECOND));
+            sent += data.length;
+        }
+        return packets;
+    }
+
+    private List<Person> there() {
+        return people.stream()
+                .filter(person -> person.life != null && Objects.requireNonNull(person.life).goneNs == Long.MAX_VALUE)
+                .toList();
+    }
+
+    private double replication() {
+        return there().stream()
+                .mapToDouble(person ->
+                        lasting.stream().filter(person.folder::containsKey).count() / (double) lasting.size())
+                .average()
+                .orElse(0);
+    }
+
+    private int alice() {
+        Resident alice = visitor();
+        groups.forEach(group -> alice.command(new SrpCommand.Join(group)));
+        town.run(120);
+        return (int) lasting.stream().filter(alice.delivered::containsKey).count();
+    }
+}

@@ -1,0 +1,347 @@
+package dev.starling.testbed.srp;
+
+import static dev.starling.testbed.srp.Figure.Aim.NONE;
+import static dev.starling.testbed.srp.Figure.Aim.atLeast;
+import static dev.starling.testbed.srp.Figure.Aim.atMost;
+import static dev.starling.testbed.srp.Figure.DOCUMENT;
+import static dev.starling.testbed.srp.Figure.OURS;
+
+import dev.starling.testbed.Progress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** Runs the experiments, and sets what they give beside what is claimed. */
+public final class Claims {
+    private static final int LARGER_RARER = 4;
+    private static final int CHURN_RARER = 10;
+    private static final int ATTACKS_RARER = 50;
+    private static final int SIEGED = 32;
+    private static final int[] HOSTILE_PERCENT = {20, 40, 60, 80};
+    private static final int ABSENT_TIMES = 8;
+    private static final int LETTERS = 1000;
+    private static final int FLOODED_PEERS = 48;
+    private static final int FLOODED_LETTERS = 48;
+    private static final long FLOOD_BYTES = 20_000_000;
+    private static final int CURVE_STEPS = 50;
+    private static final double CURVE_S = 2;
+
+    /** What can be run alone. */
+    public enum Part {
+        /** With the cost of doing nothing. */
+        SPREAD,
+        CHURN,
+        ABSENCE,
+        LARGE,
+        ATTACKS
+    }
+
+    /**
+     * What to run.
+     *
+     * @param peers of the document's experiment; the long absence has eight times as many
+     * @param runs of that experiment; dearer ones get fewer
+     * @param larger sizes at which spread and churn are run as well
+     */
+    public record Plan(Set<Part> parts, int peers, List<Integer> larger, long firstSeed, int runs) {
+        private static final int PEERS_MIN = 8;
+        /** As many as a seed keeps. */
+        private static final int PEERS_MAX = 16_384;
+
+        public Plan {
+            parts = Set.copyOf(parts);
+            larger = List.copyOf(larger);
+            IntStream.concat(IntStream.of(peers), larger.stream().mapToInt(size -> size))
+                    .filter(size -> size < PEERS_MIN || size > PEERS_MAX)
+                    .findFirst()
+                    .ifPresent(size -> {
+                        throw new IllegalArgumentException(
+                                "a network has " + PEERS_MIN + " to " + PEERS_MAX + " peers here, not " + size);
+                    });
+        }
+
+        private List<Integer> sizes() {
+            return IntStream.concat(IntStream.of(peers), larger.stream().mapToInt(size -> size))
+                    .distinct()
+                    .boxed()
+                    .toList();
+        }
+
+        private int runsAt(int size) {
+            return size <= peers ? runs : Math.max(1, runs * peers / size / LARGER_RARER);
+        }
+    }
+
+    private final Plan plan;
+    private final Progress progress;
+    private final Consumer<Figure> told;
+    private final List<Figure> figures = new ArrayList<>();
+    private final List<Plot> plots = new ArrayList<>();
+
+    private Claims(Plan plan, Progress progress, Consumer<Figure> told) {
+        this.plan = plan;
+        this.progress = progress;
+        this.told = told;
+    }
+
+    /** @param told gets each figure as soon as it is known */
+    public static Findings run(Plan plan, Progress progress, Consumer<Figure> told) {
+        Claims claims = new Claims(plan, progress, told);
+        for (Part part : Part.values()) {
+            if (plan.parts().contains(part)) {
+                switch (part) {
+                    case SPREAD -> claims.spread();
+                    case CHURN -> claims.churn();
+                    case ABSENCE -> claims.absence();
+                    case LARGE -> claims.large();
+                    case ATTACKS -> claims.attacks();
+                }
+            }
+        }
+        return new Findings(List.copyOf(claims.figures), List.copyOf(claims.plots));
+    }
+
+    /** Runs do not touch each other, so the number of threads changes nothing. */
+    private <T> List<T> series(String step, int runs, LongFunction<T> run) {
+        AtomicInteger done = new AtomicInteger();
+        progress.at(step, 0, runs);
+        return LongStream.range(plan.firstSeed(), plan.firstSeed() + runs)
+                .parallel()
+                .mapToObj(seed -> {
+                    T result = run.apply(seed);
+                    progress.at(step, done.incrementAndGet(), runs);
+                    return result;
+                })
+                .toList();
+    }
+
+    private void tell(String name, String what, String source, double value, String unit, Figure.Aim aim, int runs) {
+        Figure figure = new Figure(name, what, source, value, unit, aim, runs);
+        figures.add(figure);
+        told.accept(figure);
+    }
+
+    private static <T> double mean(List<T> runs, ToDoubleFunction<T> value) {
+        return runs.stream().mapToDouble(value).average().orElse(Double.NaN);
+    }
+
+    private static String among(int peers) {
+        return Figure.number(peers) + " peers: ";
+    }
+
+    private void spread() {
+        List<Plot.Curve> curves = new ArrayList<>();
+        List<Spread.Calm> smallest = List.of();
+        for (int size : plan.sizes()) {
+            int runs = plan.runsAt(size);
+            List<Spread.Calm> all = series(among(size) + "spreading", runs, seed -> Spread.calm(size, seed));
+            String at = among(size);
+            double complete = 100 * mean(all, run -> run.inTime() == 1 ? 1 : 0);
+            double idle = mean(all, Spread.Calm::idleDatagrams);
+            tell(
+                    "complete-" + size,
+                    at + "runs in which all have all within 2.5 s",
+                    DOCUMENT,
+                    complete,
+                    "%",
+                    atLeast(99),
+                    runs);
+            tell(
+                    "last-" + size,
+                    at + "until the last subscriber has it",
+                    OURS,
+                    mean(all, Spread.Calm::lastS),
+                    "s",
+                    atMost(1),
+                    runs);
+            double extra = mean(all, Spread.Calm::extraDatagrams);
+            tell("extra-" + size, at + "datagrams a peer and message, beyond one", OURS, extra, "", atMost(3), runs);
+            tell("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
+            tell(
+                    "idle-bytes-" + size,
+                    at + "idle bytes a peer and second",
+                    OURS,
+                    mean(all, Spread.Calm::idleBytes),
+                    "B",
+                    atMost(600),
+                    runs);
+            if (smallest.isEmpty()) {
+                smallest = all;
+            } else {
+                double ratio = idle / mean(smallest, Spread.Calm::idleDatagrams);
+                tell(
+                        "idle-ratio-" + size,
+                        at + "idle cost over that of " + plan.peers(),
+                        OURS,
+                        ratio,
+                        "",
+                        new Figure.Aim(0.8, 1.2),
+                        runs);
+            }
+            curves.add(curve(size, all));
+        }
+        plots.add(new Plot("Subscribers that have a message", "seconds since it was published", CURVE_S, curves));
+    }
+
+    private static Plot.Curve curve(int size, List<Spread.Calm> runs) {
+        List<Double> delays =
+                runs.stream().flatMap(run -> run.delaysS().stream()).toList();
+        List<Plot.Point> points = IntStream.rangeClosed(0, CURVE_STEPS)
+                .mapToDouble(step -> CURVE_S * step / CURVE_STEPS)
+                .mapToObj(time -> new Plot.Point(time, mean(delays, delay -> delay <= time ? 1 : 0)))
+                .toList();
+        return new Plot.Curve(Figure.number(size) + " peers", points);
+    }
+
+    private void churn() {
+        for (int size : plan.sizes()) {
+            int runs = Math.max(1, plan.runsAt(size) / CHURN_RARER);
+            for (int percent : new int[] {100, 1000}) {
+                String what = among(size) + percent + " % replaced a minute, have it after 5 s";
+                List<Double> all = series(what, runs, seed -> Spread.churning(size, percent / 100.0, seed));
+                String source = percent == 1000 ? DOCUMENT + ": 50 %" : OURS;
+                tell(
+                        "churn-" + percent + "-" + size,
+                        what,
+                        source,
+                        100 * mean(all, share -> share),
+                        "%",
+                        atLeast(95),
+                        runs);
+            }
+        }
+    }
+
+    private void absence() {
+        int peers = ABSENT_TIMES * plan.peers();
+        int letters = Math.min(LETTERS, peers);
+        Plot.Curve quiet = day("absence", among(peers), letters, seed -> Absence.run(peers, letters, 0, seed));
+        int flooded = Math.min(FLOODED_PEERS, peers);
+        String full = Figure.number(flooded) + " peers, caches full: ";
+        Plot.Curve crowded =
+                day("full", full, FLOODED_LETTERS, seed -> Absence.run(flooded, FLOODED_LETTERS, FLOOD_BYTES, seed));
+        plots.add(new Plot(
+                "Peers that hold a packet, of those that are there",
+                "hours since it was published",
+                24,
+                List.of(quiet, crowded)));
+    }
+
+    private Plot.Curve day(String name, String at, int letters, LongFunction<Absence.Day> run) {
+        Absence.Day day = series(at + "a day", 1, run).getFirst();
+        tell(
+                name + "-found",
+                at + "of " + Figure.number(letters) + " packets, found after 24 h",
+                DOCUMENT,
+                day.found(),
+                "",
+                atLeast(letters),
+                1);
+        tell(
+                name + "-outlived",
+                at + "copies that outlive their time",
+                DOCUMENT,
+                (double) day.outlived(),
+                "",
+                atMost(0),
+                1);
+        tell(name + "-replication", at + "peers that hold a packet then", OURS, 100 * day.replication(), "%", NONE, 1);
+        tell(name + "-transmissions", at + "transmissions a packet and peer", OURS, day.transmissions(), "", NONE, 1);
+        tell(name + "-fullness", at + "of 16 MB, used then", OURS, 100 * day.fullness(), "%", NONE, 1);
+        List<Plot.Point> points = IntStream.range(0, day.copies().size())
+                .mapToObj(hour -> new Plot.Point(hour + 1, day.copies().get(hour)))
+                .toList();
+        return new Plot.Curve(at.substring(0, at.length() - 2), points);
+    }
+
+    private void large() {
+        int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
+        List<LargeMessage.Result> all = series("1 MiB", runs, seed -> LargeMessage.run(50, seed));
+        String at = "1 MiB to 50 subscribers: ";
+        tell(
+                "large-reached",
+                at + "have it",
+                OURS,
+                100 * mean(all, LargeMessage.Result::reached),
+                "%",
+                atLeast(100),
+                runs);
+        tell(
+                "large-last",
+                at + "until the last one does",
+                OURS,
+                mean(all, LargeMessage.Result::lastS),
+                "s",
+                NONE,
+                runs);
+        tell(
+                "large-word",
+                at + "get a later word before it",
+                OURS,
+                100 * mean(all, LargeMessage.Result::wordFirst),
+                "%",
+                atLeast(100),
+                runs);
+        tell(
+                "large-copies",
+                at + "copies of a fragment that each gets",
+                OURS,
+                mean(all, LargeMessage.Result::copies),
+                "",
+                atMost(4),
+                runs);
+        tell(
+                "large-asked",
+                at + "fragments that each asks for",
+                OURS,
+                mean(all, LargeMessage.Result::asked),
+                "",
+                NONE,
+                runs);
+    }
+
+    private void attacks() {
+        int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
+        List<Plot.Curve> curves = new ArrayList<>();
+        List<Siege.Result> every = new ArrayList<>();
+        for (Attack attack : Attack.values()) {
+            List<Plot.Point> points = new ArrayList<>();
+            for (int percent : HOSTILE_PERCENT) {
+                String what = percent + " % " + attack.word() + ": honest deliveries within 5 s";
+                List<Siege.Result> all = series(what, runs, seed -> Siege.run(attack, SIEGED, percent / 100.0, seed));
+                double delivered = mean(all, Siege.Result::delivered);
+                tell(attack.word() + "-" + percent, what, OURS, 100 * delivered, "%", NONE, runs);
+                points.add(new Plot.Point(percent, delivered));
+                every.addAll(all);
+            }
+            curves.add(new Plot.Curve(attack.what(), points));
+        }
+        long harms = every.stream().mapToLong(Siege.Result::harms).sum();
+        tell(
+                "harms",
+                "all attacks: false deliveries, ids or addresses",
+                OURS,
+                (double) harms,
+                "",
+                atMost(0),
+                every.size());
+        double worst =
+                every.stream().mapToDouble(Siege.Result::amplification).max().orElse(0);
+        tell(
+                "amplification",
+                "bytes to a bystander for each forged one",
+                OURS,
+                worst,
+                "",
+                atMost(3),
+                runs * HOSTILE_PERCENT.length);
+        plots.add(new Plot(
+                "Deliveries among " + SIEGED + " honest peers within 5 s", "attackers, in % of all peers", 80, curves));
+    }
+}

@@ -1,0 +1,41 @@
+package dev.starling.testbed.srp;
+
+import java.util.List;
+
+/** What a run of {@link Claims} has found. */
+public record Findings(List<Figure> figures, List<Plot> plots) {
+    private static final String HEAD = """
+            <!DOCTYPE html>
+            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+            <title>The Stream Relay Protocol: what holds</title><style>
+            :root{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem}
+            table{border-collapse:collapse;font-size:.9rem}td,th{border-bottom:1px solid #8886;padding:.2rem .6rem;text-align:left}
+            .n{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}svg{max-width:44rem}
+            .holds{color:light-dark(#06642b,#6fd08c)}.not{color:light-dark(#9b1c1c,#ff8a8a)}
+            </style></head><body><h1>The Stream Relay Protocol: what holds</h1>
+            <p>Printed by <code>starling simulate srp-claims</code>, which runs the machines that ship in virtual time: two seeds, 30 % of the peers behind
+            symmetric NATs, half of them subscribers, 20 to 120 ms one way, 1 % loss.</p>
+            <p>In the long absence a peer publishes with 36 h to live and leaves for good, and a day later a reader comes for the first time. Everybody
+            else is there for eight hours, a third never come back, and the seeds keep nothing. There all peers have public addresses, and heartbeats
+            are forty times as rare as they are.</p>
+            <table><tr><th>claim<th>source<th class=n>measured<th class=n>aim<th class=n>seeds<th>verdict</tr>
+            """;
+
+    /** Whether every aim is met. */
+    public boolean hold() {
+        return figures.stream().allMatch(Figure::holds);
+    }
+
+    /** One page that needs nothing else. */
+    public String html() {
+        StringBuilder page = new StringBuilder(HEAD);
+        for (Figure figure : figures) {
+            page.append("<tr><td>" + figure.what() + "<td>" + figure.source() + "<td class=n>" + figure.measured()
+                    + "<td class=n>" + figure.aim() + "<td class=n>" + figure.runs() + "<td class="
+                    + (figure.holds() ? "holds>" : "not>") + figure.verdict() + "</tr>\n");
+        }
+        page.append("</table>\n");
+        plots.forEach(plot -> page.append("<h2>" + plot.title() + "</h2>\n" + plot.svg() + "\n"));
+        return page.append("</body></html>\n").toString();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.starling.testbed.srp;
+
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.core.Machine;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpConfig;
+import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpMachine;
+import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpType;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** A peer on real sockets on loopback that a benchmark drives: it may send datagrams at a rate, and count PUBLISH instead of taking it. */
+final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, AutoCloseable {
+    private static final int TYPE_AT = 4;
+    private static final long PACE_NS = 1_000_000;
+    private static final int BURST_MAX = 256;
+    private static final Duration WAIT = Duration.ofSeconds(20);
+
+    final SrpMachine machine;
+    private final World world;
+    private final boolean counting;
+    private final Pending<Boolean> ready;
+    private final DatagramRun<SrpCommand> run;
+
+    // All that follows belongs to the loop.
+    long counted;
+    long offered;
+    private Iterator<byte[]> load = Collections.emptyIterator();
+    private Endpoint target;
+    private double perNs;
+    private double due;
+    private long sentNs;
+
+    /** @param counting whether PUBLISH datagrams are only counted */
+    Neighbour(World world, SrpConfig config, boolean indexed, boolean counting) {
+        this.world = world;
+        this.counting = counting;
+        machine = new SrpMachine(new SrpMachine.Setup(world.newIdentity(), SrpPacket.UNSET, indexed), config);
+        Pending<Boolean> reachable = world.pending();
+        ready = reachable;
+        Endpoint any = new Endpoint(IpAddress.LOOPBACK, 0);
+        target = any;
+        run = world.datagrams()
+                .open(new DatagramJob<>(
+                        "bench",
+                        this,
+                        List.of(any, any),
+                        SrpPacket.DATAGRAM_MAX,
+                        event -> {
+                            if (event instanceof SrpEvent.Ready) {
+                                reachable.complete(true);
+                            }
+                        },
+                        cause -> reachable.fail(new PeerException(PeerException.Code.CLOSED, cause.toString()))));
+        run.begin();
+    }
+
+    Endpoint local() {
+        return run.local(SrpMachine.MAIN);
+    }
+
+    void command(SrpCommand command) {
+        run.command(command);
+    }
+
+    void awaitReady(Endpoint by) {
+        if (ready.await(WAIT).isEmpty()) {
+            throw new PeerException(
+                    PeerException.Code.TIMEOUT, "no peer of the Stream Relay Protocol answers at " + by);
+        }
+    }
+
+    /** Looks at something of the loop. */
+    <T> T look(Supplier<T> question) {
+        Pending<T> answer = world.pending();
+        run.onLoop(() -> answer.complete(question.get()));
+        return answer.await(WAIT)
+                .orElseThrow(
+                        () -> new PeerException(PeerException.Code.TIMEOUT, "a peer of the benchmark does not answer"));
+    }
+
+    long count(String counter) {
+        return look(() -> machine.counters().getOrDefault(counter, 0L));
+    }
+
+    /** From now on these datagrams go there, so many a second, as far as this machine can. */
+    void offer(Iterator<byte[]> datagrams, Endpoint to, int perSecond) {
+        run.onLoop(() -> {
+            load = datagrams;
+            target = to;
+            perNs = perSecond / (double) Town.SECOND;
+        });
+        // Any input makes the world ask for the deadline.
+        command(new SrpCommand.Moved());
+    }
+
+    @Override
+    public void handle(DatagramInput<SrpCommand> input, Env<? super DatagramOutput<SrpEvent>> env) {
+        if (counting
+                && input instanceof DatagramInput.Received<SrpCommand> received
+                && received.data().length > TYPE_AT
+                && received.data()[TYPE_AT] == SrpType.PUBLISH.code()) {
+            counted++;
+            return;
+        }
+        machine.handle(input, env);
+        due = Math.min(BURST_MAX, due + (env.nowNs() - sentNs) * perNs);
+        sentNs = env.nowNs();
+        for (; due >= 1 && load.hasNext(); due--) {
+            env.out(new DatagramOutput.Send<>(SrpMachine.MAIN, target, load.next()));
+            offered++;
+        }
+        due = load.hasNext() ? due : 0;
+    }
+
+    @Override
+    public long deadlineNs() {
+        return Math.min(machine.deadlineNs(), load.hasNext() ? sentNs + PACE_NS : Env.NEVER);
+    }
+
+    @Override
+    public void close() {
+        run.close();
+    }
+}

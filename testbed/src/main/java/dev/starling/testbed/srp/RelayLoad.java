@@ -1,0 +1,126 @@
+package dev.starling.testbed.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.World;
+import dev.starling.srp.SrpCodec;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpConfig;
+import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** A relay of any make on loopback, one peer that gives it packets, and four to whom it can pass them on. */
+final class RelayLoad implements AutoCloseable {
+    static final int BODY_BYTES = 500;
+    private static final int SINKS = 4;
+    private static final int PRELOAD_PER_SECOND = 500;
+    private static final Duration MEASURED = Duration.ofSeconds(3);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration SYNC_WAIT = Duration.ofSeconds(60);
+
+    /** They compare no caches, choose no feeders and seek no others. */
+    private static final SrpConfig PLAIN = SrpConfig.DEFAULT
+            .repair(SrpConfig.DEFAULT.repair().none())
+            .limits(SrpConfig.DEFAULT.limits().degree(0, 0));
+
+    /** A second: what was offered, what arrived at the four, and the seconds of the relay's processor. */
+    record Rates(double offered, double arrived, double cpu) {}
+
+    /** @param seconds infinite where the caches did not become equal within a minute */
+    record Compared(long syncs, double seconds) {}
+
+    private final World world;
+    private final Endpoint relay;
+    private final Neighbour source;
+    private final List<Neighbour> sinks = new ArrayList<>();
+    private final SplittableRandom random;
+
+    RelayLoad(World world, Endpoint relay) {
+        this.world = world;
+        this.relay = relay;
+        // A relay that has been loaded before takes the same packets for old ones.
+        random = new SplittableRandom(world.newIdentity().hashCode());
+        source = plain();
+        source.awaitReady(relay);
+    }
+
+    private Neighbour plain() {
+        Neighbour neighbour = new Neighbour(world, PLAIN, /* indexed= */ false, /* counting= */ true);
+        neighbour.command(new SrpCommand.AddBootstrap(relay));
+        return neighbour;
+    }
+
+    /** Fills the relay's empty cache, and lets a peer compare whose cache differs by so many packets, half on each side. */
+    Compared compare(int differences) {
+        List<SrpPacket> all = Negotiation.packets(random, Negotiation.PACKETS + differences / 2);
+        world.sleep(Duration.ofSeconds(1));
+        source.offer(
+                all.stream().limit(Negotiation.PACKETS).map(SrpCodec::encode).iterator(), relay, PRELOAD_PER_SECOND);
+        world.sleep(Duration.ofSeconds(Negotiation.PACKETS / PRELOAD_PER_SECOND + 2));
+        try (Neighbour late = new Neighbour(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
+            late.command(new SrpCommand.Restore(new SrpState(List.of(), all.subList(differences / 2, all.size()), 0)));
+            late.command(new SrpCommand.AddBootstrap(relay));
+            late.awaitReady(relay);
+            Duration began = world.elapsed();
+            while (late.look(late.machine::cachePackets) < all.size() || late.count("out.publish") < differences / 2) {
+                if (world.elapsed().minus(began).compareTo(SYNC_WAIT) > 0) {
+                    return new Compared(late.count("in.sync") + late.count("out.sync"), Double.POSITIVE_INFINITY);
+                }
+                world.sleep(LOOK_AGAIN);
+            }
+            return new Compared(
+                    late.count("in.sync") + late.count("out.sync"),
+                    seconds(world.elapsed().minus(began)));
+        }
+    }
+
+    private static double seconds(Duration time) {
+        return time.toNanos() / (double) Town.SECOND;
+    }
+
+    /** @param cpuNs of the relay so far */
+    Rates offer(int perSecond, Duration warmUp, LongSupplier cpuNs) {
+        while (sinks.size() < SINKS) {
+            sinks.add(plain());
+        }
+        sinks.forEach(sink -> sink.awaitReady(relay));
+        Bytes group = Junk.group(1);
+        SplittableRandom own = random.split();
+        source.offer(
+                Stream.generate(() -> SrpCodec.encode(
+                                Junk.packet(own, group, BODY_BYTES).build()))
+                        .iterator(),
+                relay,
+                perSecond);
+        world.sleep(warmUp);
+        Rates before = totals(cpuNs);
+        Duration began = world.elapsed();
+        world.sleep(MEASURED);
+        Rates after = totals(cpuNs);
+        double seconds = seconds(world.elapsed().minus(began));
+        source.offer(Collections.emptyIterator(), relay, 0);
+        return new Rates(
+                (after.offered() - before.offered()) / seconds,
+                (after.arrived() - before.arrived()) / seconds,
+                (after.cpu() - before.cpu()) / seconds);
+    }
+
+    private Rates totals(LongSupplier cpuNs) {
+        long arrived =
+                sinks.stream().mapToLong(sink -> sink.look(() -> sink.counted)).sum();
+        return new Rates(source.look(() -> source.offered), (double) arrived, cpuNs.getAsLong() / (double) Town.SECOND);
+    }
+
+    @Override
+    public void close() {
+        source.close();
+        sinks.forEach(Neighbour::close);
+    }
+}

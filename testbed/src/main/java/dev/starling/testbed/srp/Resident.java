@@ -1,0 +1,143 @@
+package dev.starling.testbed.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.identity.Identity;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimNode;
+import dev.starling.sim.Simulator;
+import dev.starling.srp.ClusterKeys;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpMachine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One life of a peer in a {@link Town}: its machine, and what it was delivered. */
+final class Resident {
+    /** What drives a resident's machine; an honest one hands on every input as it is. */
+    @FunctionalInterface
+    interface Conduct {
+        Conduct HONEST = SrpMachine::handle;
+
+        void handle(SrpMachine machine, DatagramInput<SrpCommand> input, Env<? super DatagramOutput<SrpEvent>> env);
+    }
+
+    /** Its node takes any input as a command, so that an experiment can hand in a datagram whose source is forged. */
+    private final class Driven implements Machine<DatagramInput<DatagramInput<SrpCommand>>, DatagramOutput<SrpEvent>> {
+        @Override
+        public void handle(DatagramInput<DatagramInput<SrpCommand>> input, Env<? super DatagramOutput<SrpEvent>> env) {
+            DatagramInput<SrpCommand> inner = switch (input) {
+                case DatagramInput.Command<DatagramInput<SrpCommand>> command -> command.command();
+                case DatagramInput.Received<?>(int socket, Endpoint from, byte[] data) ->
+                    new DatagramInput.Received<>(socket, from, data);
+                case DatagramInput.SocketOpened<?>(int socket, Endpoint local) ->
+                    new DatagramInput.SocketOpened<>(socket, local);
+                case DatagramInput.SocketFailed<?>(int socket, String reason) ->
+                    new DatagramInput.SocketFailed<>(socket, reason);
+                case DatagramInput.Tick<?>() -> new DatagramInput.Tick<>();
+            };
+            conduct.handle(machine, inner, env);
+        }
+
+        @Override
+        public long deadlineNs() {
+            return machine.deadlineNs();
+        }
+    }
+
+    final Identity identity;
+    final SrpMachine machine;
+    final long bornNs;
+    /** When each message came first. Looked up, never iterated. */
+    final Map<Bytes, Long> delivered = new HashMap<>(0);
+
+    private final Simulator simulator;
+    private final SimNode<DatagramInput<SrpCommand>, SrpEvent> node;
+    Conduct conduct = Conduct.HONEST;
+    Consumer<SrpEvent> watcher = event -> {};
+    long goneNs = Long.MAX_VALUE;
+    int deliveredTwice;
+
+    /** The group that it has joined, and where others see it, once they are known. */
+    @Nullable
+    ClusterKeys group;
+
+    @Nullable
+    Endpoint seenAt;
+
+    private List<Bytes> published = List.of();
+
+    /** @param beside whose home it shares; null for one of its own behind {@code nat} */
+    Resident(Simulator simulator, Identity identity, SrpMachine machine, NatKind nat, @Nullable Resident beside) {
+        this.simulator = simulator;
+        this.identity = identity;
+        this.machine = machine;
+        bornNs = simulator.nowNs();
+        node = beside == null
+                ? simulator.add(new Driven(), nat, this::onEvent)
+                : simulator.addBeside(beside.node, new Driven(), this::onEvent);
+    }
+
+    void open() {
+        node.open(SrpMachine.MAIN, 0);
+        node.open(SrpMachine.PROBE, 0);
+    }
+
+    private void onEvent(SrpEvent event) {
+        if (event instanceof SrpEvent.Delivered message) {
+            deliveredTwice += delivered.putIfAbsent(message.packetId(), simulator.nowNs()) == null ? 0 : 1;
+        } else if (event instanceof SrpEvent.Published own) {
+            published = own.packetIds();
+        } else if (event instanceof SrpEvent.Ready ready) {
+            seenAt = ready.publicEndpoint();
+        }
+        watcher.accept(event);
+    }
+
+    Endpoint local() {
+        return Objects.requireNonNull(node.local(SrpMachine.MAIN));
+    }
+
+    void give(DatagramInput<SrpCommand> input) {
+        node.command(input);
+    }
+
+    void command(SrpCommand command) {
+        give(new DatagramInput.Command<>(command));
+    }
+
+    void join(ClusterKeys keys) {
+        group = keys;
+        command(new SrpCommand.Join(keys));
+    }
+
+    /** Publishes to its group, signed; returns the message's id. */
+    Bytes publish(Bytes message, long ttlMs) {
+        command(new SrpCommand.Publish(
+                0, Objects.requireNonNull(group), "message", message, null, ttlMs, /* confirm= */ false));
+        return published.getFirst();
+    }
+
+    boolean has(Bytes message, long byNs) {
+        return delivered.getOrDefault(message, Long.MAX_VALUE) <= byNs;
+    }
+
+    long count(String counter) {
+        return machine.counters().getOrDefault(counter, 0L);
+    }
+
+    /** Ends without farewell. */
+    void kill() {
+        goneNs = simulator.nowNs();
+        node.kill();
+    }
+}

@@ -1,0 +1,107 @@
+package dev.starling.testbed.srp;
+
+import java.util.Objects;
+import dev.starling.identity.Identity;
+import dev.starling.sim.LinkModel;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.Simulator;
+import dev.starling.srp.ClusterKeys;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpConfig;
+import dev.starling.srp.SrpMachine;
+import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Two seeds and peers that know nothing but these, 20 to 120 ms apart, on paths that lose 1 %: the world of the protocol's document. */
+final class Town {
+    static final long SECOND = 1_000_000_000L;
+    static final ClusterKeys SUBSCRIBERS = ClusterKeys.derive("claims", "subscribers");
+    /** The same application, but not the same secret. */
+    static final ClusterKeys OTHERS = ClusterKeys.derive("claims", "others");
+
+    private static final double LOSS = 0.01;
+    private static final double HARD = 0.3;
+    /** Peers come over so long, as far as two seeds can take them in. */
+    private static final Duration ARRIVALS = Duration.ofSeconds(10);
+
+    final Simulator simulator;
+    final RandomGenerator random;
+    final List<Resident> seeds = new ArrayList<>();
+    /** Those who are there, without the seeds. */
+    final List<Resident> residents = new ArrayList<>();
+
+    private final SrpConfig config;
+
+    Town(long seed, SrpConfig config) {
+        this.config = config;
+        simulator = new Simulator(seed, LinkModel.DEFAULT.loss(LOSS));
+        random = simulator.random("town", 0);
+        for (int i = 0; i < 2; i++) {
+            Identity identity = Identity.generate(random);
+            SrpMachine machine =
+                    new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ true), config);
+            Resident resident = new Resident(simulator, identity, machine, NatKind.OPEN, null);
+            resident.open();
+            seeds.forEach(other -> resident.command(new SrpCommand.AddBootstrap(other.local())));
+            seeds.add(resident);
+        }
+    }
+
+    /** So many peers come one after another; every other one subscribes. */
+    void populate(int peers) {
+        for (int i = 0; i < peers; i++) {
+            add(i % 2 == 0 ? SUBSCRIBERS : OTHERS);
+            simulator.run(ARRIVALS.dividedBy(peers));
+        }
+    }
+
+    /** A new peer: 30 % are behind symmetric NATs; of the others half behind port-restricted ones, a quarter address-restricted, a quarter public. */
+    Resident add(ClusterKeys group) {
+        double at = (random.nextDouble() - HARD) / (1 - HARD);
+        NatKind nat = at < 0 ? NatKind.SYM : at < 0.5 ? NatKind.PRC : at < 0.75 ? NatKind.ARC : NatKind.OPEN;
+        return start(resident(Identity.generate(random), config, nat, null), SrpState.EMPTY, group);
+    }
+
+    /** One that has not started yet. */
+    Resident resident(Identity identity, SrpConfig own, NatKind nat, @Nullable Resident beside) {
+        SrpMachine machine = new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ false), own);
+        return new Resident(simulator, identity, machine, nat, beside);
+    }
+
+    Resident start(Resident resident, SrpState state, ClusterKeys group) {
+        resident.open();
+        resident.command(new SrpCommand.Restore(state));
+        seeds.forEach(seed -> resident.command(new SrpCommand.AddBootstrap(seed.local())));
+        resident.join(group);
+        residents.add(resident);
+        return resident;
+    }
+
+    long nowNs() {
+        return simulator.nowNs();
+    }
+
+    void run(int seconds) {
+        simulator.run(Duration.ofSeconds(seconds));
+    }
+
+    List<Resident> subscribers() {
+        return residents.stream()
+                .filter(resident -> Objects.equals(resident.group, SUBSCRIBERS))
+                .toList();
+    }
+
+    <T> T any(List<T> of) {
+        return of.get(random.nextInt(of.size()));
+    }
+
+    /** A time to the next of events that come independently, so many a second. */
+    long gapNs(double perSecond) {
+        return (long) (random.nextExponential() / perSecond * SECOND);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.starling.testbed.srp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.testbed.Progress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The experiments in small; {@code starling simulate srp-claims} runs them at their sizes. */
+class ClaimsTest {
+    @Test
+    void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
+        List<Figure> told = new ArrayList<>();
+        Findings findings =
+                Claims.run(new Claims.Plan(Set.of(Claims.Part.SPREAD), 48, List.of(), 1, 1), Progress.NONE, told::add);
+        assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
+        assertThat(findings.html()).contains("<svg", "48 peers").doesNotContain("http", "src=", "DOES NOT HOLD");
+    }
+
+    @Test
+    void a_figure_beyond_its_aim_or_without_a_value_does_not_hold() {
+        for (double value : new double[] {3.01, Double.NaN}) {
+            Figure figure = new Figure("a", "b", "c", value, "", Figure.Aim.atMost(3), 1);
+            assertThat(new Findings(List.of(figure), List.of()).hold()).isFalse();
+        }
+    }
+
+    @Test
+    void who_comes_a_day_after_the_publisher_has_left_finds_what_was_to_last_and_nothing_else() {
+        Absence.Day day = Absence.run(24, 6, 0, 1);
+        assertThat(day.found()).isEqualTo(6);
+        assertThat(day.outlived()).isZero();
+    }
+
+    @Test
+    void claiming_others_ids_and_forging_addresses_gain_attackers_nothing() {
+        for (Attack attack : List.of(Attack.TAKEOVER, Attack.SPOOFING)) {
+            Siege.Result result = Siege.run(attack, 12, 0.3, 1);
+            assertThat(result.harms()).isZero();
+            assertThat(result.delivered()).isGreaterThan(0.95);
+            assertThat(result.amplification()).isLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void a_hundred_differences_cost_less_than_forty_bytes_each() {
+        Negotiation.Result result = Negotiation.run(100, 1);
+        assertThat(result.bytes()).isBetween(1000L, 4000L);
+        assertThat(result.seconds()).isLessThan(0.5);
+    }
+}
