@@ -47,9 +47,12 @@ final class Desk {
     /** Whose sockets are being opened, by the transaction that wants them. */
     private final Map<Client, Bytes> opening = new HashMap<>();
     /** The second sockets of pairs, by the tokens that get them. */
-    private final ExpiringMap<Bytes, RelaySockets.Lot> reserved;
+    private final ExpiringMap<Bytes, Reserved> reserved;
 
     private final Map<Gate.User, Integer> held = new HashMap<>();
+
+    /** @param user for whom it counts until somebody takes it */
+    private record Reserved(RelaySockets.Lot lot, Gate.User user) {}
 
     Desk(TurnLimits limits, Peers peers) {
         this.limits = limits;
@@ -129,20 +132,26 @@ final class Desk {
         if (family.map(value -> value >>> 24).filter(value -> value != family()).isPresent()) {
             return refused(reply, env, 440, "Address Family not Supported");
         }
-        if (held.getOrDefault(user, 0) >= limits.ofUser()) {
+        Reserved kept = token.map(value -> reserved.get(value, env.nowNs())).orElse(null);
+        int more = kept != null && kept.user().equals(user) ? 0 : count(port(even));
+        if (held.getOrDefault(user, 0) + more > limits.ofUser()) {
             return refused(reply, env, 486, "Allocation Quota Reached");
         }
         if (token.isPresent()) {
-            RelaySockets.Lot lot = reserved.remove(token.get(), env.nowNs());
-            return lot == null ? full(reply, env) : lend(reply, user, lot, env);
+            if (kept == null) {
+                return full(reply, env);
+            }
+            reserved.remove(token.get(), env.nowNs());
+            letGo(kept.user(), 1);
+            return lend(reply, user, kept.lot(), env);
         }
         // Each may take two.
         if (bySocket.size() + reserved.size() + 2 * opening.size() + 2 > limits.allocations()) {
             return full(reply, env);
         }
         opening.put(reply.client(), request.transaction());
-        held.merge(user, 1, Integer::sum);
-        sockets.find(port(even), new Opening(reply, user), env);
+        held.merge(user, more, Integer::sum);
+        sockets.find(port(even), new Opening(reply, user, more), env);
         return true;
     }
 
@@ -159,8 +168,10 @@ final class Desk {
     private final class Opening implements RelaySockets.Answer {
         private final Reply reply;
         private final Gate.User user;
+        private final int count;
 
-        Opening(Reply reply, Gate.User user) {
+        Opening(Reply reply, Gate.User user, int count) {
+            this.count = count;
             this.reply = reply;
             this.user = user;
         }
@@ -179,7 +190,7 @@ final class Desk {
 
         private void over() {
             opening.remove(reply.client());
-            letGo(user);
+            letGo(user, count);
         }
     }
 
@@ -187,6 +198,10 @@ final class Desk {
         boolean pair =
                 even.filter(value -> value.length() > 0 && value.at(0) < 0).isPresent();
         return pair ? RelaySockets.Port.PAIR : even.isPresent() ? RelaySockets.Port.EVEN : RelaySockets.Port.ANY;
+    }
+
+    private static int count(RelaySockets.Port port) {
+        return port == RelaySockets.Port.PAIR ? 2 : 1;
     }
 
     private int family() {
@@ -208,16 +223,15 @@ final class Desk {
         byClient.put(reply.client(), made, env.nowNs() + seconds * SECOND);
         bySocket.put(lot.socket(), made);
         peers.lent(relayed.port());
-        held.merge(user, 1, Integer::sum);
+        held.merge(user, lot.isPair() ? 2 : 1, Integer::sum);
         Optional<Bytes> token = Optional.empty();
         if (lot.isPair()) {
             byte[] random = new byte[TOKEN_BYTES];
             env.random().nextBytes(random);
             token = Optional.of(Bytes.wrap(random));
-            reserved.put(
-                    token.get(),
-                    new RelaySockets.Lot(lot.next(), new Endpoint(lot.at().ip(), relayed.port() + 1), -1),
-                    env.nowNs() + RESERVED_NS);
+            RelaySockets.Lot next =
+                    new RelaySockets.Lot(lot.next(), new Endpoint(lot.at().ip(), relayed.port() + 1), -1);
+            reserved.put(token.get(), new Reserved(next, user), env.nowNs() + RESERVED_NS);
         }
         made.token = token;
         made.sinceMs = env.epochMs();
@@ -342,18 +356,21 @@ final class Desk {
     /** Takes back what nobody has asked to keep. */
     void expire(Env<? super DatagramOutput<Void>> env) {
         byClient.expire(env.nowNs()).forEach(left -> end(left.value(), env));
-        reserved.expire(env.nowNs()).forEach(left -> sockets.close(left.value().socket(), env));
+        reserved.expire(env.nowNs()).forEach(left -> {
+            letGo(left.value().user(), 1);
+            sockets.close(left.value().lot().socket(), env);
+        });
     }
 
     private void end(Allocation over, Env<? super DatagramOutput<Void>> env) {
         bySocket.remove(over.socket);
         peers.returned(over.relayed.port());
-        letGo(over.user);
+        letGo(over.user, 1);
         sockets.close(over.socket, env);
     }
 
-    private void letGo(Gate.User user) {
-        held.computeIfPresent(user, (same, count) -> count == 1 ? null : count - 1);
+    private void letGo(Gate.User user, int fewer) {
+        held.computeIfPresent(user, (same, count) -> count == fewer ? null : count - fewer);
     }
 
     long nextNs() {

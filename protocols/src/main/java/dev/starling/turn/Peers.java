@@ -3,13 +3,18 @@ package dev.starling.turn;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Whom clients may talk to by way of a server: nobody gets into its own network or machine. At its own address only the ports count that
- * it has lent, so that two of its clients find each other.
+ * it has lent, so that two of its clients find each other; at its other addresses none.
  */
 final class Peers {
     private IpAddress own;
+    /** All at which the server listens: four at most. */
+    private final Set<IpAddress> listening = new HashSet<>();
+
     private final BitSet lent = new BitSet();
 
     /** @param own where others reach what is lent; {@link IpAddress#ANY} to take the first address that is told */
@@ -18,6 +23,7 @@ final class Peers {
     }
 
     void listensAt(IpAddress address) {
+        listening.add(address);
         if (own.isAny()) {
             own = address;
         }
@@ -35,14 +41,26 @@ final class Peers {
         lent.clear(port);
     }
 
-    /** A server in a private network serves that one too, and one on loopback its machine. */
+    /**
+     * A server in a private network serves that one too, and one on loopback its machine. What is on the link alone is served by none,
+     * as by coturn: a rented machine has its provider's services there.
+     */
     boolean mayBe(IpAddress named) {
         IpAddress peer = named.leadsTo();
         return named.v4() == own.v4()
                 && !peer.isAny()
                 && !peer.isMulticastOrReserved()
+                && (!isLinkLocal(peer) || isLinkLocal(own))
+                && (peer.equals(own) || own.isLoopback() || !listening.contains(peer))
                 && (!peer.isLoopback() || own.isLoopback())
                 && (!peer.isPrivate() || own.isPrivate() || own.isLoopback());
+    }
+
+    /** 169.254/16 or fe80::/10. */
+    private static boolean isLinkLocal(IpAddress ip) {
+        byte[] bytes = ip.toArray();
+        int first = (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
+        return ip.v4() ? first == 0xa9fe : (first & 0xffc0) == 0xfe80;
     }
 
     boolean mayBe(Endpoint peer) {

@@ -171,10 +171,17 @@ public final class TurnClientMachine
             return;
         }
         Questions.Answer<Wish> answer = questions.received(0, from, data, said -> isSigned(said, data));
-        if (answer == null || over) {
+        if (answer == null) {
             return;
         }
         StunMessage message = answer.message();
+        if (over) {
+            // The server keeps what was given back under a nonce that is stale.
+            if (answer.name() instanceof Wish.Refresh(int tries, int seconds) && seconds == 0) {
+                asksAgain(answer.name(), message, env);
+            }
+            return;
+        }
         unsigned = false;
         if (message.type() == StunMessage.Type.ERROR) {
             failed(answer.name(), message, env);
@@ -253,9 +260,10 @@ public final class TurnClientMachine
         refreshNs = env.nowNs() + Math.max(1, Math.max(seconds / 2, seconds - EARLIER_SECONDS)) * SECOND;
     }
 
-    private void failed(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
-        StunMessage.Failure failure = answer.failure().orElse(new StunMessage.Failure(0, "no reason given"));
-        boolean stale = failure.code() == Turn.STALE_NONCE || (failure.code() == Turn.UNAUTHORIZED && key == null);
+    /** Where the answer only wants another nonce. */
+    private boolean asksAgain(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
+        int code = answer.failure().map(StunMessage.Failure::code).orElse(0);
+        boolean stale = code == Turn.STALE_NONCE || (code == Turn.UNAUTHORIZED && key == null);
         Optional<String> fresh = answer.text(StunAttribute.NONCE);
         if (stale && fresh.isPresent()) {
             nonce = fresh.get();
@@ -264,9 +272,17 @@ public final class TurnClientMachine
             Wish next = oncemore(wish);
             if (next != null) {
                 ask(next, env);
-                return;
+                return true;
             }
         }
+        return false;
+    }
+
+    private void failed(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
+        if (asksAgain(wish, answer, env)) {
+            return;
+        }
+        StunMessage.Failure failure = answer.failure().orElse(new StunMessage.Failure(0, "no reason given"));
         if (failure.code() != Turn.ALLOCATION_MISMATCH && wish instanceof Wish.Bind(int tries, Endpoint peer)) {
             channels.remove(peer, env.nowNs());
             tell(new Event.Refused(peer, failure.code(), failure.reason()), env);

@@ -38,6 +38,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         NO_PERMISSION,
         /** The user has used up what is carried in a second. */
         USER_RATE,
+        /** With what says whose it is, it would fit into no datagram. */
+        TOO_LONG,
         /** A refusal would have been more than three times as long as the request. */
         TOO_SHORT;
 
@@ -48,6 +50,9 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
 
     private static final int USERS = 4096;
     private static final int DATAGRAM_BYTES_MAX = 65_536;
+
+    /** What UDP carries over IPv4, less a Data indication's head with an address of IPv6 and the most padding. */
+    private static final int CONTENT_BYTES_MAX = 65_507 - 51;
 
     private final StunServerMachine stun = new StunServerMachine(StunServerMachine.Config.DEFAULT);
     private final Gate gate;
@@ -186,6 +191,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             drop(Dropped.NO_ALLOCATION);
         } else if (!allocation.isPermitted(from.ip(), env.nowNs())) {
             drop(Dropped.NO_PERMISSION);
+        } else if (data.length > CONTENT_BYTES_MAX) {
+            drop(Dropped.TOO_LONG);
         } else if (carries(allocation, data, env)) {
             toClients++;
             Client client = allocation.client;

@@ -118,6 +118,16 @@ class TurnClientMachineTest {
     }
 
     @Test
+    void an_address_is_given_back_also_when_the_nonce_has_become_stale() {
+        borrow();
+        client.handle(new DatagramInput.Command<>(new Command.Leave()), bench);
+        give(error(asked(), 438, StunAttribute.text(StunAttribute.NONCE, "fresh")));
+        StunMessage again = asked();
+        assertThat(again.text(StunAttribute.NONCE)).contains("fresh");
+        assertThat(again.number(StunAttribute.LIFETIME)).contains(0);
+    }
+
+    @Test
     void nothing_comes_from_a_peer_that_was_not_named() {
         borrow();
         Bytes id = allocate.transaction();

@@ -178,6 +178,62 @@ class TurnServerMachineTest {
     }
 
     @Test
+    void ports_that_are_kept_for_tokens_count_for_their_user() {
+        StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
+        StunAttribute over = StunAttribute.number(StunAttribute.LIFETIME, 0);
+        List<Integer> codes = new ArrayList<>();
+        for (int i = 0; i < LIMITS.allocations(); i++) {
+            codes.add(code(ask(ANN, Turn.ALLOCATE, UDP, pair)));
+            ask(ANN, Turn.REFRESH, over);
+        }
+        assertThat(codes).containsExactly(0, 0, 486, 486, 486, 486);
+        assertThat(code(ask(Endpoint.parse("198.51.100.8:40000"), Turn.ALLOCATE, UDP)))
+                .isZero();
+        bench.nowNs += 31_000_000_000L;
+        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP, pair)))
+                .as("they were let go")
+                .isZero();
+    }
+
+    @Test
+    void who_has_all_that_he_may_have_still_gets_the_port_that_is_kept_for_him() {
+        StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
+        Bytes token = ask(ANN, Turn.ALLOCATE, UDP, pair)
+                .value(StunAttribute.RESERVATION_TOKEN)
+                .orElseThrow();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), Turn.ALLOCATE, UDP))).isZero();
+        StunAttribute with = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1001), Turn.ALLOCATE, UDP, with)))
+                .isZero();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1002), Turn.ALLOCATE, UDP))).isEqualTo(486);
+    }
+
+    @Test
+    void nobody_gets_to_the_servers_second_address() {
+        Endpoint second = Endpoint.parse("192.0.2.2:3478");
+        server.handle(new DatagramInput.SocketOpened<>(2, second), bench);
+        ask(ANN, Turn.ALLOCATE, UDP);
+        assertThat(code(ask(ANN, Turn.CREATE_PERMISSION, peer(second)))).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.1, 10.0.7.7, 169.254.7.7", "fd00::1, fd00::7, fe80::7"})
+    void a_server_in_a_private_network_serves_that_one_and_not_its_link(String own, String near, String onLink) {
+        Peers peers = new Peers(IpAddress.parse(own));
+        assertThat(peers.mayBe(IpAddress.parse(near))).isTrue();
+        assertThat(peers.mayBe(IpAddress.parse(onLink))).isFalse();
+    }
+
+    @Test
+    void a_datagram_that_leaves_no_room_for_its_senders_name_is_dropped() {
+        ask(ANN, Turn.ALLOCATE, UDP);
+        ask(ANN, Turn.CREATE_PERMISSION, peer(PEER));
+        server.handle(new DatagramInput.Received<>(4, PEER, new byte[65_507]), bench);
+        assertThat(bench.sent()).isEmpty();
+        assertThat(server.counters()).containsEntry("turn.dropped.too-long", 1L);
+    }
+
+    @Test
     void datagrams_pass_only_between_a_client_and_those_whom_it_has_named() {
         ask(ANN, Turn.ALLOCATE, UDP);
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[] {7}), bench);
