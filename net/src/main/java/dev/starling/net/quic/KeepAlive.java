@@ -24,17 +24,25 @@ final class KeepAlive {
     private static final String ASKING = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
     private static final int PING_BYTES = 32;
 
+    /** In the time after which a connection is over. */
+    private static final int LOOKS = 6;
+
     private final LinkLoop loop;
     private final QuicChannel channel;
     private final LinkLoop.Timer timer;
     private final long periodNs;
+    /** So many looks without anything new, and it asks: the last one comes a look before the end. */
+    private final int quietMax;
+
+    private int quiet;
     private long received = -1;
 
     /** @param idle after so long without a packet the connection is over */
     KeepAlive(LinkLoop loop, QuicChannel channel, Duration idle, boolean dialed) {
         this.loop = loop;
         this.channel = channel;
-        periodNs = dialed ? idle.toNanos() / 3 : idle.toNanos() / 2;
+        periodNs = idle.toNanos() / LOOKS;
+        quietMax = dialed ? 2 : LOOKS - 2;
         timer = loop.timer(this::look);
         timer.at(loop.nowNs() + periodNs);
     }
@@ -45,7 +53,9 @@ final class KeepAlive {
         if (now == null) {
             return;
         }
-        if (now.recv() == received && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0) {
+        quiet = now.recv() == received ? quiet + 1 : 0;
+        if (quiet >= quietMax && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0) {
+            quiet = 0;
             ask();
         }
         received = now.recv();

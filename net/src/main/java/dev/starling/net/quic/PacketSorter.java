@@ -7,6 +7,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +32,18 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     private static final int LONG_ID_LENGTH_AT = 5;
     private static final int LONG_ID_AT = 6;
 
+    /** RFC 9000 §10.3: a stateless reset looks like a packet of a connection, and ends with a token. */
+    private static final int RESET_BYTES_MIN = 21;
+
+    private static final int TOKEN_BYTES = 16;
+    private static final int SHORT_HEADER = 0x40;
+
     private final QuicSocket socket;
     private final RetryTokens tokens;
     /** The ids by which those whom we dial call us. */
     private final LongObjectMap<Boolean> dialed = new LongObjectHashMap<>();
+    /** The same of those that have come about, by where they lead. */
+    private final Map<InetSocketAddress, Set<Long>> standing = new HashMap<>();
     /** Netty's for connections that are accepted, if the socket listens; what goes on from it comes to the one for dialing. */
     private @Nullable ChannelHandlerContext accepting;
 
@@ -52,8 +66,14 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    void forget(long id) {
+    /** A connection that was dialed has come about. */
+    void stands(long id, InetSocketAddress to) {
+        standing.computeIfAbsent(to, first -> new HashSet<>()).add(id);
+    }
+
+    void forget(long id, InetSocketAddress to) {
         dialed.remove(id);
+        standing.computeIfPresent(to, (same, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
     }
 
     @Override
@@ -62,12 +82,35 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         ByteBuf in = packet.content();
         ChannelHandlerContext listener = accepting;
         socket.received(in.readableBytes());
+        ChannelHandlerContext beforeDialing = listener == null ? context : listener;
         if (isOfDialed(in)) {
-            (listener == null ? context : listener).fireChannelRead(packet);
-        } else if (listener == null || isTooSmallToBegin(in)) {
+            beforeDialing.fireChannelRead(packet);
+            return;
+        }
+        offerAsReset(beforeDialing, packet);
+        if (listener == null || isTooSmallToBegin(in)) {
             packet.release();
         } else if (!sentAway(context, packet)) {
             context.fireChannelRead(packet);
+        }
+    }
+
+    /**
+     * go-libp2p and rust-libp2p say after a restart that a connection is gone, in a packet with an id of chance, which Netty would give to
+     * nobody. Its end is shown to the connections that we have dialed there; the library knows their tokens.
+     */
+    private void offerAsReset(ChannelHandlerContext beforeDialing, DatagramPacket packet) {
+        ByteBuf in = packet.content();
+        if (standing.isEmpty()
+                || in.readableBytes() < RESET_BYTES_MIN
+                || (in.getByte(in.readerIndex()) & LONG_HEADER) != 0) {
+            return;
+        }
+        for (long id : List.copyOf(standing.getOrDefault(packet.sender(), Set.of()))) {
+            ByteBuf shown = beforeDialing.alloc().directBuffer(1 + ID_BYTES + 2 * TOKEN_BYTES);
+            shown.writeByte(SHORT_HEADER).writeLong(id).writeZero(TOKEN_BYTES);
+            shown.writeBytes(in, in.writerIndex() - TOKEN_BYTES, TOKEN_BYTES);
+            beforeDialing.fireChannelRead(new DatagramPacket(shown, packet.recipient(), packet.sender()));
         }
     }
 

@@ -40,6 +40,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private final QuicChannel channel;
     private final Secured remote;
     private final InetSocketAddress remoteSocket;
+    private final Multiaddr remoteAddress;
     private @Nullable LinkHandler handler;
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
@@ -58,6 +59,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         this.channel = channel;
         this.remote = remote;
         this.remoteSocket = remoteSocket;
+        remoteAddress = QuicAddress.of(remoteSocket).multiaddr();
     }
 
     private LinkCounts counts() {
@@ -99,7 +101,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     @Override
     public Multiaddr remoteAddress() {
-        return QuicAddress.of(remoteSocket).multiaddr();
+        return remoteAddress;
     }
 
     // ---- what happens
@@ -284,7 +286,8 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             tell();
             boolean late = channel.isTimedOut();
             ending = late ? Fault.TIMEOUT : Fault.RESET;
-            endReason = late ? "nothing came for " + options().idle().toSeconds() + " s" : "the connection was closed";
+            String closed = "the connection was closed" + (endReason.isEmpty() ? "" : " after " + endReason);
+            endReason = late ? "nothing came for " + options().idle().toSeconds() + " s" : closed;
         }
         inactive = true;
         KeepAlive timer = keepAlive;

@@ -10,6 +10,8 @@ import java.time.Duration;
  * @param unreadBytes what of a stream is handed to the application before it reads
  * @param unsentBytes what is taken from the application for a stream before it can be sent
  * @param inboundStreams streams that the other side may have open, as in go-libp2p and rust-libp2p
+ * @param abandonedMax streams that did not end in order, of each of which Netty keeps an object until the connection ends: with so many
+ *     it ends once its streams have, with twice as many at once
  * @param idle after so long without a packet the connection is over; the other side may want less
  * @param handshake how long a handshake may take
  * @param handshakesMax handshakes of strangers at a time
@@ -22,13 +24,24 @@ record QuicOptions(
         int unreadBytes,
         int unsentBytes,
         int inboundStreams,
+        int abandonedMax,
         Duration idle,
         Duration handshake,
         int handshakesMax,
         int handshakesPerIp,
         int retryFrom) {
     static final QuicOptions DEFAULT = new QuicOptions(
-            1 << 20, 3 << 19, 256 << 10, 256 << 10, 256, Duration.ofSeconds(30), Duration.ofSeconds(10), 512, 64, 64);
+            1 << 20,
+            3 << 19,
+            256 << 10,
+            256 << 10,
+            256,
+            20_000,
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(10),
+            512,
+            64,
+            64);
 
     QuicOptions handshakes(int max, int perIp, int retry) {
         return new QuicOptions(
@@ -37,11 +50,27 @@ record QuicOptions(
                 unreadBytes,
                 unsentBytes,
                 inboundStreams,
+                abandonedMax,
                 idle,
                 handshake,
                 max,
                 perIp,
                 retry);
+    }
+
+    QuicOptions abandoned(int max) {
+        return new QuicOptions(
+                streamBytes,
+                connectionBytes,
+                unreadBytes,
+                unsentBytes,
+                inboundStreams,
+                max,
+                idle,
+                handshake,
+                handshakesMax,
+                handshakesPerIp,
+                retryFrom);
     }
 
     QuicOptions times(Duration idleTime, Duration handshakeTime) {
@@ -51,6 +80,7 @@ record QuicOptions(
                 unreadBytes,
                 unsentBytes,
                 inboundStreams,
+                abandonedMax,
                 idleTime,
                 handshakeTime,
                 handshakesMax,

@@ -31,6 +31,7 @@ import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -179,11 +180,11 @@ final class QuicSocket {
                     protected void initChannel(QuicChannel there) {
                         prepare(there);
                         there.closeFuture().addListener(closed -> {
-                            sorter.forget(id);
+                            sorter.forget(id, to);
                             transport.tls().forget(there.sslEngine());
                             closeIfUseless();
                         });
-                        there.pipeline().addLast(new Dialed(dialing, to));
+                        there.pipeline().addLast(new Dialed(dialing, to, id));
                         dialing.under(there);
                     }
                 })
@@ -202,8 +203,10 @@ final class QuicSocket {
     private final class Dialed extends ChannelInboundHandlerAdapter {
         private final QuicDialing dialing;
         private final InetSocketAddress to;
+        private final long id;
 
-        Dialed(QuicDialing dialing, InetSocketAddress to) {
+        Dialed(QuicDialing dialing, InetSocketAddress to, long id) {
+            this.id = id;
             this.dialing = dialing;
             this.to = to;
         }
@@ -217,6 +220,7 @@ final class QuicSocket {
                 close(there, Unpooled.EMPTY_BUFFER);
             } else if (dialing.connected()) {
                 transport.counts().dialed.increment();
+                sorter.stands(id, to);
                 established(context, there, remote.get(), to).begin(dialing.acceptor(), true);
             } else {
                 close(there, Unpooled.EMPTY_BUFFER);
@@ -435,7 +439,7 @@ final class QuicSocket {
         }
         QuicAddress own = QuicAddress.of(bound);
         return own.family() == to.family()
-                && (own.ip().isAny() || own.ip().isLoopback() == to.ip().isLoopback());
+                && (own.ip().isAny() || Exits.OF_THIS_MACHINE.leadsFrom(bound.getAddress(), to.socket()));
     }
 
     /** Our end of a connection; for a socket at all addresses the one that leads there. */
@@ -444,15 +448,8 @@ final class QuicSocket {
         if (!bound.getAddress().isAnyLocalAddress()) {
             return QuicAddress.of(bound).multiaddr();
         }
-        try (java.nio.channels.DatagramChannel probe = java.nio.channels.DatagramChannel.open()) {
-            // Sends nothing: the kernel only looks up the way.
-            probe.connect(remote);
-            InetSocketAddress own = (InetSocketAddress) probe.getLocalAddress();
-            return QuicAddress.of(new InetSocketAddress(own.getAddress(), bound.getPort()))
-                    .multiaddr();
-        } catch (IOException noWay) {
-            return QuicAddress.of(bound).multiaddr();
-        }
+        InetAddress own = Exits.OF_THIS_MACHINE.source().apply(remote).orElse(bound.getAddress());
+        return QuicAddress.of(new InetSocketAddress(own, bound.getPort())).multiaddr();
     }
 
     // ---- the end

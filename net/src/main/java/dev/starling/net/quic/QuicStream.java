@@ -323,9 +323,17 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             all.news(this);
             return true;
         }
-        // The other side wants no more, or the library has let go of the stream, and Netty would wait for ever.
-        channel.close();
-        stopped();
+        if (!saying.isDone()) {
+            // The library has let go of the stream, and Netty would wait for ever.
+            channel.close();
+        }
+        if (channel.isActive() || ended) {
+            // The other side wants no more, as go-libp2p says whenever it closes a stream; its own half goes on.
+            finished = true;
+            all.news(this);
+        } else {
+            stopped();
+        }
         return false;
     }
 

@@ -31,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  * with the next {@link MuxInput.FromBelow}, whose bytes mean nothing else.
  */
 final class QuicStreams implements Multiplexer {
-    /**
-     * Netty keeps an object for each stream that did not end in order until the connection ends. A connection with so many ends, too,
-     * once its streams have.
-     */
-    private static final int ABANDONED_MAX = 20_000;
-
     /** Nothing has come for so long, and yet there is no room: then what the library says is taken as it is. */
     private static final long STUCK_NS = 200_000_000L;
 
@@ -464,7 +458,13 @@ final class QuicStreams implements Multiplexer {
 
     /** QUIC forgets what is under way when it closes: that has to have come before. */
     private void leaveIfDone(Env<? super MuxOutput> env) {
-        if (abandoned > ABANDONED_MAX && !goingAway) {
+        if (abandoned > 2 * options().abandonedMax() && !closed) {
+            // The other side keeps one stream open, and goes on.
+            close(
+                    MuxEnd.CLOSED_HERE,
+                    "more than " + 2 * options().abandonedMax() + " of its streams were given up",
+                    env);
+        } else if (abandoned > options().abandonedMax() && !goingAway) {
             goingAway = true;
             env.out(new MuxOutput.GoneAway());
         }

@@ -10,6 +10,7 @@ import dev.starling.identity.RemoteCertificate;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.secure.Secured;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.quic.BoringSSLContextOption;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicSslEngine;
@@ -43,6 +44,16 @@ final class QuicTls {
     private static final int TICKET_KEY_BYTES = 16;
     private static final String ALIAS = "host";
 
+    /** Those that rust-libp2p takes; by itself the library takes no Ed25519. */
+    private static final String[] SIGNATURES = {
+        "ecdsa_secp256r1_sha256",
+        "ecdsa_secp384r1_sha384",
+        "ed25519",
+        "rsa_pss_rsae_sha256",
+        "rsa_pss_rsae_sha384",
+        "rsa_pss_rsae_sha512"
+    };
+
     private final LinkLoop clock;
     private final QuicSslContext client;
     private final QuicSslContext server;
@@ -59,11 +70,13 @@ final class QuicTls {
                 .keyManager(keys, null)
                 .trustManager(trust)
                 .endpointIdentificationAlgorithm("")
+                .option(BoringSSLContextOption.SIGNATURE_ALGORITHMS, SIGNATURES)
                 .applicationProtocols(ALPN)
                 .build();
         server = QuicSslContextBuilder.forServer(keys, null)
                 .trustManager(trust)
                 .clientAuth(ClientAuth.REQUIRE)
+                .option(BoringSSLContextOption.SIGNATURE_ALGORITHMS, SIGNATURES)
                 .applicationProtocols(ALPN)
                 .build();
     }
