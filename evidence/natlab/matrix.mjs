@@ -27,11 +27,10 @@ for (const kind of kinds) {
   hosts[kind] = (await host.heard('listening')).peerId
   await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
 }
-const modelled = kinds.filter(kind => kind !== 'tcp443')
-const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', modelled.join(',') || 'prc', ...args])
+const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
 const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
 
-/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. It has no tcp443, which leads to no host's port. */
+/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */
 function expected (caller, called) {
   const direct = simulated.some(all =>
     all.find(one => one.event === 'pair' && one.caller === caller && one.called === called)?.direct > 0.5)

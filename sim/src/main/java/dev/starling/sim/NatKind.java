@@ -41,7 +41,10 @@ public enum NatKind {
     private static final int HIGH = 65_535;
     private static final int BLOCK = 2048;
 
-    /** Parses a name as written in the NAT notes and in options, e.g. {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. */
+    /**
+     * Parses a name as written in the NAT notes and in options, e.g. {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. Of {@code tcp443}
+     * this is the box; its firewall is {@link SimulatedWorld#nextLetsOutTcp}.
+     */
     public static Optional<NatKind> parse(String name) {
         String plain = name.startsWith("cgn(") && name.endsWith(")") ? name.substring(4, name.length() - 1) : name;
         return switch (plain) {

@@ -71,6 +71,9 @@ final class Routes {
             if (neighbour != null) {
                 return new Way.Near(neighbour, from, to);
             }
+            if (!at.letsOut(passage, to)) {
+                return NAT_OUT;
+            }
             NatBox box = box(at, passage);
             if (box != null) {
                 boolean turns = box.owns(to.ip());

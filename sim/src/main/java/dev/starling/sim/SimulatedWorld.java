@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -51,6 +52,7 @@ public final class SimulatedWorld implements World {
     private final Map<Peer, Life> peers = new LinkedHashMap<>();
     private IntFunction<NatKind> boxes;
     private @Nullable NatKind next;
+    private @Nullable Set<Integer> nextTcpOut;
     private @Nullable Carrier carrier;
     private @Nullable Host beside;
     private boolean variety;
@@ -213,6 +215,15 @@ public final class SimulatedWorld implements World {
         return this;
     }
 
+    /**
+     * The network of the next peer only: TCP is begun from there to these ports alone, as in hotels and offices. With {@link
+     * NatKind#BLOCKED}, 80 and 443 that is {@code tcp443} of the NAT notes.
+     */
+    public SimulatedWorld nextLetsOutTcp(Set<Integer> ports) {
+        nextTcpOut = Set.copyOf(ports);
+        return this;
+    }
+
     /** The home of the next peer only: behind this carrier, with a box of the kind that is its turn. */
     public SimulatedWorld nextBehind(Carrier shared) {
         carrier = shared;
@@ -229,7 +240,12 @@ public final class SimulatedWorld implements World {
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
         options.accept(set);
-        return open(identity, set, options, place(set));
+        Host place = place(set);
+        if (nextTcpOut != null) {
+            place.site.tcpOut = nextTcpOut;
+            nextTcpOut = null;
+        }
+        return open(identity, set, options, place);
     }
 
     private Host place(PeerOptions set) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ final class Site implements Attachment {
     private @Nullable Map<IpAddress, Attachment> others;
     private @Nullable LinkState link;
     int partition;
+    /** The only ports to which connections of TCP are let out; null for all. */
+    @Nullable
+    Set<Integer> tcpOut;
     /** Who answers wishes for port mappings at {@link #router}; null where nobody does. */
     @Nullable
     PortService ports;
@@ -55,6 +59,11 @@ final class Site implements Attachment {
                 && box != null
                 && box.doors() != null
                 && to.ip().equals(router());
+    }
+
+    /** Whether its firewall lets a packet out to there. */
+    boolean letsOut(Passage passage, Endpoint to) {
+        return passage != Passage.SYN || tcpOut == null || tcpOut.contains(to.port());
     }
 
     /** The outermost network around this one. */

@@ -5,11 +5,11 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.sim.NatKind;
 import dev.starling.testbed.nat.NatMatrix;
 import dev.starling.testbed.nat.NatPair;
 import dev.starling.testbed.nat.NatPair.Transport;
 import dev.starling.testbed.nat.NatPicture;
+import dev.starling.testbed.nat.Router;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ final class NatMatrixSimulation extends Simulation {
             split = ",",
             description =
                     "Some of open, full, arc, prc, prch, prcr, cgneim, sym, symblk, symseq, adm, fw6, prc+prc, prc+sym,"
-                            + " tcponly. Default: all.")
+                            + " tcponly, tcp443. Default: all.")
     private List<String> names = List.of();
 
     @Option(
@@ -102,16 +102,16 @@ final class NatMatrixSimulation extends Simulation {
                         new IllegalArgumentException("--transport takes tcp, quic or srp, not \"" + transport + "\""));
     }
 
-    private List<NatKind> kinds() {
-        List<NatKind> all = new ArrayList<>();
+    private List<Router> kinds() {
+        List<Router> all = new ArrayList<>();
         for (String name : names) {
-            NatKind kind = NatKind.parse(name.strip().toLowerCase(Locale.ROOT))
+            Router kind = Router.parse(name.strip().toLowerCase(Locale.ROOT))
                     .orElseThrow(() -> new IllegalArgumentException("--kinds: there is no NAT \"" + name + "\""));
             if (!all.contains(kind)) {
                 all.add(kind);
             }
         }
-        return all.isEmpty() ? List.of(NatKind.values()) : all;
+        return all.isEmpty() ? Router.ALL : all;
     }
 
     private static void draw(Path file, NatMatrix matrix) {
@@ -148,7 +148,7 @@ final class NatMatrixSimulation extends Simulation {
     private static String table(NatMatrix matrix) {
         StringBuilder out = new StringBuilder(String.format(Locale.ROOT, "%-9s", "from \\ to"));
         matrix.kinds().forEach(kind -> out.append(String.format(Locale.ROOT, "%9s", kind.word())));
-        for (NatKind caller : matrix.kinds()) {
+        for (Router caller : matrix.kinds()) {
             out.append(String.format(Locale.ROOT, "%n%-9s", caller.word()));
             matrix.kinds()
                     .forEach(called -> out.append(

@@ -77,7 +77,7 @@ public final class NatAims {
     }
 
     private void everybody() {
-        NatMatrix matrix = NatMatrix.run(Transport.QUIC, ALL, LATENCY, firstSeed, 1, progress);
+        NatMatrix matrix = NatMatrix.run(Transport.QUIC, Router.ALL, LATENCY, firstSeed, 1, progress);
         List<Outcome> all =
                 matrix.cells().stream().flatMap(cell -> cell.runs().stream()).toList();
         share(
@@ -94,7 +94,8 @@ public final class NatAims {
                 1,
                 150);
         List<Outcome> easy = matrix.cells().stream()
-                .filter(cell -> EASY.contains(cell.caller()) && EASY.contains(cell.called()))
+                .filter(cell -> EASY.contains(cell.caller().nat())
+                        && EASY.contains(cell.called().nat()))
                 .flatMap(cell -> cell.runs().stream())
                 .toList();
         time("easy-time", "easy pairs: median until direct", easy, Outcome::direct, 0.5, 150);

@@ -8,7 +8,6 @@ import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
-import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.nat.NatPair.Transport;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Two peers at home talk all the time, and then the way between them goes: how long are they silent? An application opens its stream again when it
@@ -28,6 +27,7 @@ public final class NatChange {
     private static final Duration TALK = Duration.ofSeconds(60);
     private static final Duration AFTERWARDS = Duration.ofSeconds(40);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final int PORT = 4001;
     private static final String PROTOCOL = "/talk/1.0.0";
 
     /** What happens to the router of one of them. */
@@ -56,8 +56,8 @@ public final class NatChange {
      * @throws IllegalArgumentException when there is no such NAT
      */
     public static Duration run(Transport transport, What what, boolean asks, String nat, Duration latency, long seed) {
-        NatKind kind =
-                NatKind.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
+        Router kind =
+                Router.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatChange change = new NatChange(world);
             if (transport == Transport.QUIC) {
@@ -103,22 +103,22 @@ public final class NatChange {
         });
     }
 
-    private Peer streams(boolean quic, NatKind kind, boolean asks) {
-        Consumer<PeerOptions> listens = options -> {
-            options.srp(false).listen("/ip4/0.0.0.0/tcp/4001");
+    private Peer streams(boolean quic, Router kind, boolean asks) {
+        ObjIntConsumer<PeerOptions> listens = (options, port) -> {
+            options.srp(false).listen("/ip4/0.0.0.0/tcp/" + port);
             if (quic) {
-                options.listen("/ip4/0.0.0.0/udp/4001/quic-v1");
+                options.listen("/ip4/0.0.0.0/udp/" + port + "/quic-v1");
             }
         };
         Peer relay = world.peer(options -> {
-            listens.accept(options);
+            listens.accept(options, kind.relayPort(PORT));
             options.protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
         });
         List<Peer> homes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            world.nextNat(kind);
+            kind.next(world);
             homes.add(world.peer(options -> {
-                listens.accept(options);
+                listens.accept(options, PORT);
                 relay.addresses().forEach(address -> options.bootstrap(address.toString()));
             }));
         }
@@ -148,7 +148,7 @@ public final class NatChange {
         }
     }
 
-    private Peer group(NatKind kind, boolean asks) {
+    private Peer group(Router kind, boolean asks) {
         List<String> seeds = new ArrayList<>();
         for (int port = 9001; port <= 9002; port++) {
             String at = "0.0.0.0:" + port;
@@ -158,7 +158,7 @@ public final class NatChange {
         }
         List<Peer> homes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            world.nextNat(kind);
+            kind.next(world);
             Peer home = world.peer(options -> options.bootstrap(seeds));
             until(() -> home.ready().isDone());
             homes.add(home);

@@ -1,6 +1,5 @@
 package dev.starling.testbed.nat;
 
-import dev.starling.sim.NatKind;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.nat.NatPair.Outcome;
 import dev.starling.testbed.nat.NatPair.Transport;
@@ -15,14 +14,14 @@ import java.util.function.Function;
  *
  * @param cells one for each pair, the caller's kind first; both orders, since only one of the two asks
  */
-public record NatMatrix(Transport transport, List<NatKind> kinds, List<Cell> cells) {
+public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cells) {
     public NatMatrix {
         kinds = List.copyOf(kinds);
         cells = List.copyOf(cells);
     }
 
     /** What came of one pair in several runs. */
-    public record Cell(NatKind caller, NatKind called, List<Outcome> runs) {
+    public record Cell(Router caller, Router called, List<Outcome> runs) {
         public Cell {
             runs = List.copyOf(runs);
         }
@@ -81,11 +80,11 @@ public record NatMatrix(Transport transport, List<NatKind> kinds, List<Cell> cel
 
     /** @param latency one way, between any two hosts of the internet */
     public static NatMatrix run(
-            Transport transport, List<NatKind> kinds, Duration latency, long firstSeed, int runs, Progress progress) {
+            Transport transport, List<Router> kinds, Duration latency, long firstSeed, int runs, Progress progress) {
         List<Cell> cells = new ArrayList<>();
         int pairs = kinds.size() * kinds.size();
-        for (NatKind caller : kinds) {
-            for (NatKind called : kinds) {
+        for (Router caller : kinds) {
+            for (Router called : kinds) {
                 List<Outcome> outcomes = new ArrayList<>();
                 for (int i = 0; i < runs; i++) {
                     outcomes.add(NatPair.run(transport, caller, called, latency, firstSeed + i));
@@ -97,7 +96,7 @@ public record NatMatrix(Transport transport, List<NatKind> kinds, List<Cell> cel
         return new NatMatrix(transport, kinds, cells);
     }
 
-    public Cell cell(NatKind caller, NatKind called) {
+    public Cell cell(Router caller, Router called) {
         return cells.get(kinds.indexOf(caller) * kinds.size() + kinds.indexOf(called));
     }
 

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 public final class NatPair {
     static final List<String> TCP_AND_QUIC = List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/");
 
+    private static final int RELAY_PORT = 9001;
     private static final Duration STEP = Duration.ofMillis(5);
     private static final Duration SETTLED = Duration.ofMillis(500);
     /** See docs/protocol/path.md; nothing else is as short. */
@@ -63,18 +64,23 @@ public final class NatPair {
     public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way, int probes) {}
 
     private final SimulatedWorld world;
-    private final NatKind caller;
-    private final NatKind called;
+    private final Router caller;
+    private final Router called;
     private int probes;
 
-    private NatPair(SimulatedWorld world, NatKind caller, NatKind called) {
+    private NatPair(SimulatedWorld world, Router caller, Router called) {
         this.world = world;
         this.caller = caller;
         this.called = called;
     }
 
-    /** @param latency one way */
+    /** Behind routers that let every port out. */
     public static Outcome run(Transport transport, NatKind caller, NatKind called, Duration latency, long seed) {
+        return run(transport, Router.of(caller), Router.of(called), latency, seed);
+    }
+
+    /** @param latency one way */
+    public static Outcome run(Transport transport, Router caller, Router called, Duration latency, long seed) {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatPair pair = new NatPair(world, caller, called);
             return switch (transport) {
@@ -106,14 +112,22 @@ public final class NatPair {
     }
 
     static Peer relay(SimulatedWorld world, List<String> ways, RelayService service) {
+        return relay(world, ways, RELAY_PORT, service);
+    }
+
+    private static Peer relay(SimulatedWorld world, List<String> ways, int port, RelayService service) {
         return world.peer(options -> {
-            listen(options.srp(false), ways, 9001);
+            listen(options.srp(false), ways, port);
             options.protocol(service);
         });
     }
 
     static Peer host(SimulatedWorld world, NatKind nat, List<String> ways, Peer relay) {
-        world.nextNat(nat);
+        return host(world, Router.of(nat), ways, relay);
+    }
+
+    private static Peer host(SimulatedWorld world, Router router, List<String> ways, Peer relay) {
+        router.next(world);
         return world.peer(options -> {
             listen(options.srp(false), ways, 4001);
             relay.addresses().forEach(address -> options.bootstrap(address.toString()));
@@ -121,7 +135,8 @@ public final class NatPair {
     }
 
     private Outcome streams(List<String> ways) {
-        Peer relay = relay(world, ways, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        int port = caller.relayPort(called.relayPort(RELAY_PORT));
+        Peer relay = relay(world, ways, port, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
         Peer one = host(world, called, ways, relay);
         Peer other = host(world, caller, ways, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
@@ -169,8 +184,8 @@ public final class NatPair {
 
     // ---- packets
 
-    private Peer member(NatKind nat, List<String> seeds) {
-        world.nextNat(nat);
+    private Peer member(Router router, List<String> seeds) {
+        router.next(world);
         return world.peer(options -> options.bootstrap(seeds));
     }
 

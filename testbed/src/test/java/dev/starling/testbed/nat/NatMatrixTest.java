@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.nat.NatPair.Transport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,28 +40,52 @@ class NatMatrixTest {
     }
 
     @Test
+    void who_gets_out_to_the_webs_ports_alone_reaches_everybody_over_a_relay_there() {
+        Router hotel = Router.parse("tcp443").orElseThrow();
+        List<Router> kinds = List.of(hotel, Router.of(NatKind.OPEN), Router.of(NatKind.BLOCKED));
+        NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
+        assertThat(matrix.connected()).isEqualTo(1);
+        for (NatMatrix.Cell cell : matrix.cells()) {
+            boolean relayed = cell.caller().equals(hotel) || cell.called().equals(hotel);
+            assertThat(cell.direct())
+                    .as("%s to %s", cell.caller(), cell.called())
+                    .isEqualTo(relayed ? 0 : 1);
+        }
+    }
+
+    @Test
+    void the_kinds_are_those_of_the_kernels_lab() throws IOException {
+        String kinds = Router.ALL.stream().map(Router::word).collect(Collectors.joining(" "));
+        assertThat(Files.readAllLines(Path.of("../evidence/natlab/lab.sh"))).contains("LAB_KINDS='" + kinds + "'");
+    }
+
+    @Test
     void packets_pass_a_hard_nat_whichever_side_asks() {
-        NatMatrix matrix =
-                NatMatrix.run(Transport.SRP, List.of(NatKind.PRC, NatKind.SYM), ONE_WAY, 1, 12, Progress.NONE);
-        assertThat(matrix.cell(NatKind.PRC, NatKind.SYM).direct()).isGreaterThan(0.9);
-        assertThat(matrix.cell(NatKind.SYM, NatKind.PRC).direct()).isGreaterThan(0.9);
+        NatMatrix matrix = NatMatrix.run(
+                Transport.SRP, List.of(Router.of(NatKind.PRC), Router.of(NatKind.SYM)), ONE_WAY, 1, 12, Progress.NONE);
+        assertThat(matrix.cell(Router.of(NatKind.PRC), Router.of(NatKind.SYM)).direct())
+                .isGreaterThan(0.9);
+        assertThat(matrix.cell(Router.of(NatKind.SYM), Router.of(NatKind.PRC)).direct())
+                .isGreaterThan(0.9);
     }
 
     @Test
     void tcp_and_quic_together_reach_nobody_less() {
-        List<NatKind> kinds = List.of(NatKind.PRCR, NatKind.PRC, NatKind.BLOCKED);
+        List<Router> kinds = List.of(Router.of(NatKind.PRCR), Router.of(NatKind.PRC), Router.of(NatKind.BLOCKED));
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
         assertThat(matrix.direct()).isEqualTo(1);
     }
 
     @Test
     void a_matrix_has_each_pair_both_ways_and_a_picture() {
-        List<NatKind> kinds = List.of(NatKind.PRC, NatKind.SYM);
+        List<Router> kinds = List.of(Router.of(NatKind.PRC), Router.of(NatKind.SYM));
         NatMatrix matrix = NatMatrix.run(Transport.SRP, kinds, ONE_WAY, 1, 2, Progress.NONE);
         assertThat(matrix.cells()).hasSize(4);
         assertThat(matrix.connected()).isEqualTo(1);
-        assertThat(matrix.cell(NatKind.SYM, NatKind.SYM).way()).isEqualTo("relayed");
-        assertThat(matrix.cell(NatKind.PRC, NatKind.PRC).direct()).isEqualTo(1);
+        assertThat(matrix.cell(Router.of(NatKind.SYM), Router.of(NatKind.SYM)).way())
+                .isEqualTo("relayed");
+        assertThat(matrix.cell(Router.of(NatKind.PRC), Router.of(NatKind.PRC)).direct())
+                .isEqualTo(1);
         assertThat(NatPicture.svg(matrix)).startsWith("<svg").contains(">prc<", ">relay<");
     }
 }
