@@ -20,10 +20,12 @@ import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.tables.RateTable;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ final class DialService implements HostProtocol {
     private static final Duration EACH_WITHIN = Duration.ofSeconds(5);
     private static final long MINUTE_NS = 60_000_000_000L;
     private static final int OF_PEER = 12;
+    private static final int OF_PEER_AT_ONCE = 2;
     private static final int OF_ALL = 60;
     private static final int PEERS_MAX = 1024;
     /** Of all, those that lead elsewhere than to the asker. */
@@ -53,6 +56,8 @@ final class DialService implements HostProtocol {
     private final RateTable<PeerId> ofPeers = new RateTable<>(OF_PEER, MINUTE_NS, OF_PEER, PEERS_MAX);
     private final RateTable<String> ofAll = new RateTable<>(OF_ALL, MINUTE_NS, OF_ALL, 1);
     private final RateTable<String> elsewhere = new RateTable<>(ELSEWHERE, MINUTE_NS, ELSEWHERE, 1);
+    /** How many questions of each are under way. */
+    private final Map<PeerId, Integer> underWay = new HashMap<>();
 
     private ProtocolHost host() {
         ProtocolHost present = host;
@@ -73,13 +78,82 @@ final class DialService implements HostProtocol {
     }
 
     /** On any connection's loop. */
-    private synchronized boolean refuses(HostConnection connection) {
+    private synchronized boolean admits(HostConnection connection) {
         long nowNs = connection.loop().nowNs();
+        PeerId peer = connection.remote();
         // A relay would be told to dial whoever it is that nobody knows.
-        boolean refuses =
-                connection.relayed() || !ofPeers.take(connection.remote(), 1, nowNs) || !ofAll.take("", 1, nowNs);
-        host().count(refuses ? "autonat-refused" : "autonat-asked");
-        return refuses;
+        boolean admits = !connection.relayed()
+                && underWay.getOrDefault(peer, 0) < OF_PEER_AT_ONCE
+                && ofPeers.take(peer, 1, nowNs)
+                && ofAll.take("", 1, nowNs);
+        if (admits) {
+            underWay.merge(peer, 1, Integer::sum);
+        }
+        host().count(admits ? "autonat-asked" : "autonat-refused");
+        return admits;
+    }
+
+    private synchronized void over(PeerId peer) {
+        underWay.computeIfPresent(peer, (same, count) -> count == 1 ? null : count - 1);
+    }
+
+    /**
+     * One question, from its stream to its answer; on its connection's loop. It is under way while somebody is dialed for it, also
+     * where the asker has given up the stream.
+     */
+    private abstract class Turn<R> implements StreamUse.Result<R> {
+        final HostConnection connection;
+        final boolean refused;
+        private @Nullable OpenedStream stream;
+        private boolean counted;
+        private boolean dialing;
+
+        Turn(HostConnection connection) {
+            this.connection = connection;
+            counted = admits(connection);
+            refused = !counted;
+        }
+
+        /** Ends with {@link #answer}. */
+        abstract void dial(R wanted);
+
+        @Override
+        public void opened(OpenedStream opened) {
+            stream = opened;
+        }
+
+        @Override
+        public void ready(R wanted) {
+            dialing = true;
+            dial(wanted);
+        }
+
+        /** From any thread. */
+        void answer(ByteBuffer answer) {
+            connection.loop().execute(() -> {
+                letGo();
+                OpenedStream open = stream;
+                if (open != null) {
+                    open.write(answer);
+                    open.finish();
+                }
+            });
+        }
+
+        @Override
+        public void ended(String code, String reason) {
+            stream = null;
+            if (!dialing) {
+                letGo();
+            }
+        }
+
+        private void letGo() {
+            if (counted) {
+                counted = false;
+                over(connection.remote());
+            }
+        }
     }
 
     private static Optional<IpAddress> ip(Multiaddr address) {
@@ -103,8 +177,8 @@ final class DialService implements HostProtocol {
     // ---- version 2
 
     private StreamUse<?> second(HostConnection connection) {
-        DialServer server = new DialServer(refuses(connection), address -> opinion(address, connection));
-        return new StreamUse<>(server, new Order(connection));
+        Order order = new Order(connection);
+        return new StreamUse<>(new DialServer(order.refused, address -> opinion(address, connection)), order);
     }
 
     private DialServer.Opinion opinion(Multiaddr address, HostConnection asker) {
@@ -126,27 +200,23 @@ final class DialService implements HostProtocol {
     }
 
     /** Only when it is paid for: who asks and does not pay takes nothing from others. */
-    private synchronized void goesElsewhere(long nowNs) {
-        elsewhere.take("", 1, nowNs);
+    private synchronized boolean goesElsewhere(long nowNs) {
+        return elsewhere.take("", 1, nowNs);
     }
 
-    private final class Order implements StreamUse.Result<DialOrder> {
-        private final HostConnection connection;
-        private @Nullable OpenedStream stream;
-
+    private final class Order extends Turn<DialOrder> {
         Order(HostConnection connection) {
-            this.connection = connection;
+            super(connection);
         }
 
         @Override
-        public void opened(OpenedStream opened) {
-            stream = opened;
-        }
-
-        @Override
-        public void ready(DialOrder order) {
-            if (!ip(order.address()).equals(ip(connection.remoteAddress()))) {
-                goesElsewhere(connection.loop().nowNs());
+        void dial(DialOrder order) {
+            if (!ip(order.address()).equals(ip(connection.remoteAddress()))
+                    && !goesElsewhere(connection.loop().nowNs())) {
+                // Others have paid sooner.
+                host().count("autonat-refused");
+                answer(order.rejection());
+                return;
             }
             host().tryOut(connection.remote(), order.address(), DIAL_WITHIN, new ProtocolHost.Answer() {
                 @Override
@@ -182,26 +252,14 @@ final class DialService implements HostProtocol {
 
         private void answer(DialOrder order, boolean dialed, boolean told) {
             host().count(dialed ? "autonat-dialed" : "autonat-dialed-in-vain");
-            connection.loop().execute(() -> {
-                OpenedStream open = stream;
-                if (open != null) {
-                    open.write(order.answer(dialed, told));
-                    open.finish();
-                }
-            });
-        }
-
-        @Override
-        public void ended(String code, String reason) {
-            stream = null;
+            answer(order.answer(dialed, told));
         }
     }
 
     // ---- version 1
 
     private StreamUse<?> first(HostConnection connection) {
-        return new StreamUse<>(
-                FirstVersion.answering(connection.remote()), new Question(connection, refuses(connection)));
+        return new StreamUse<>(FirstVersion.answering(connection.remote()), new Question(connection));
     }
 
     /**
@@ -228,23 +286,13 @@ final class DialService implements HostProtocol {
     }
 
     /** Addresses are tried one after another; only those where the asker is seen. */
-    private final class Question implements StreamUse.Result<List<Multiaddr>> {
-        private final HostConnection connection;
-        private final boolean refused;
-        private @Nullable OpenedStream stream;
-
-        Question(HostConnection connection, boolean refused) {
-            this.connection = connection;
-            this.refused = refused;
+    private final class Question extends Turn<List<Multiaddr>> {
+        Question(HostConnection connection) {
+            super(connection);
         }
 
         @Override
-        public void opened(OpenedStream opened) {
-            stream = opened;
-        }
-
-        @Override
-        public void ready(List<Multiaddr> addresses) {
+        void dial(List<Multiaddr> addresses) {
             Deque<Multiaddr> left = new ArrayDeque<>(meant(connection.remoteAddress(), addresses).stream()
                     .filter(address -> !refused && mayBeDialed(address, connection))
                     .filter(host()::dials)
@@ -278,18 +326,7 @@ final class DialService implements HostProtocol {
         }
 
         private void answer(DialVerdict verdict) {
-            connection.loop().execute(() -> {
-                OpenedStream open = stream;
-                if (open != null) {
-                    open.write(FirstVersion.answer(verdict));
-                    open.finish();
-                }
-            });
-        }
-
-        @Override
-        public void ended(String code, String reason) {
-            stream = null;
+            answer(FirstVersion.answer(verdict));
         }
     }
 }

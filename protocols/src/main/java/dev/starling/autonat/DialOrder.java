@@ -11,6 +11,11 @@ import java.nio.ByteBuffer;
  * @param nonce to be said over the new connection
  */
 public record DialOrder(int index, Multiaddr address, long nonce) {
+    /** The answer of a server that has no time for it after all. */
+    public ByteBuffer rejection() {
+        return LengthPrefixed.framed(new DialMessage.Response(DialMessage.Response.REJECTED, 0, 0).encoded());
+    }
+
     /** The answer, as it stands on the wire: what became of the dial, and of the nonce over it. */
     public ByteBuffer answer(boolean dialed, boolean told) {
         int outcome = !dialed
