@@ -193,10 +193,13 @@ final class Ways implements HostProtocol {
 
     private boolean isWorthIt(HostConnection connection) {
         return connection.isOpen()
-                && !isDirect(connection.remote())
-                && !reflectors.isEmpty()
-                && searches.size() < SEARCHES_MAX
-                && !searches.containsKey(connection.remote());
+                && hasRoom()
+                && !searches.containsKey(connection.remote())
+                && !isDirect(connection.remote());
+    }
+
+    private boolean hasRoom() {
+        return !reflectors.isEmpty() && searches.size() < SEARCHES_MAX;
     }
 
     boolean isDirect(PeerId peer) {
@@ -234,16 +237,26 @@ final class Ways implements HostProtocol {
     private void beginWaiting() {
         List<HostConnection> all = List.copyOf(waiting.values());
         waiting.clear();
-        all.forEach(this::begin);
+        for (HostConnection next : all) {
+            // Whether he is still to be looked for takes a look at all connections: not before it is his turn.
+            if (hasRoom() || searches.containsKey(next.remote())) {
+                begin(next);
+            } else {
+                waiting.put(next.remote(), next);
+            }
+        }
         invite();
     }
 
     /** Only who was called begins a search; a stream without a message tells him that there is room now. */
     private void invite() {
+        if (inviting || !hasRoom()) {
+            return;
+        }
         turnedAway.values().removeIf(one -> !one.isOpen() || isDirect(one.remote()));
         Optional<HostConnection> next =
                 turnedAway.values().stream().filter(this::isWorthIt).findFirst();
-        if (inviting || next.isEmpty()) {
+        if (next.isEmpty()) {
             return;
         }
         inviting = true;
