@@ -35,6 +35,7 @@ public final class PeerOptions {
     private final List<Multiaddr> streamAnnounced = new ArrayList<>();
     private Duration portLease = Duration.ZERO;
     private Consumer<? super String> portNews = sentence -> {};
+    private Consumer<? super String> bootstrapNews = sentence -> {};
     private List<String> security = List.of("noise", "tls");
     private YamuxConfig yamux = YamuxConfig.DEFAULT;
     private SwarmConfig swarm = SwarmConfig.DEFAULT;
@@ -113,6 +114,15 @@ public final class PeerOptions {
      */
     public PeerOptions onPortMapping(Consumer<? super String> listener) {
         portNews = listener;
+        return this;
+    }
+
+    /**
+     * Tells people in a sentence, once for each address, that a peer to begin with has another id than its address names. On the peer's
+     * home loop; must not block.
+     */
+    public PeerOptions onWrongBootstrap(Consumer<? super String> listener) {
+        bootstrapNews = listener;
         return this;
     }
 
@@ -327,6 +337,11 @@ public final class PeerOptions {
     /** How long a router is to let strangers in before it is asked again; zero where it is not asked. */
     public Duration portLease() {
         return portLease;
+    }
+
+    /** Who is told by {@link #onWrongBootstrap}. */
+    public Consumer<? super String> bootstrapNews() {
+        return bootstrapNews;
     }
 
     /** Who is told by {@link #onPortMapping}. */

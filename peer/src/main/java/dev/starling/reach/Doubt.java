@@ -123,6 +123,13 @@ final class Doubt {
         }
     }
 
+    /** Asks without a doubt, which comes of it where nothing is heard. On the connection's loop. */
+    static void greet(HostConnection on) {
+        OpenedStream stream = on.open(List.of(LostWays.PROTOCOL), StreamUse.of(new PathTalk()));
+        stream.write(Word.THERE.framed());
+        stream.finish();
+    }
+
     private static void ask(HostConnection on, Question question) {
         on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathTalk(), question));
     }

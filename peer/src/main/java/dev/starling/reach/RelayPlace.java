@@ -36,6 +36,9 @@ final class RelayPlace {
     /** A place that has lasted so long is asked for again at once when it is lost: it may be our own router that has restarted. */
     private static final long LASTING_NS = 10 * SECOND;
 
+    /** Only who says something finds out that his router has restarted, and until then nobody can call him. As rust-libp2p's QUIC. */
+    private static final long IDLE_NS = 5 * SECOND;
+
     private static final long SOON_NS = SECOND / 5;
     private static final long LONGEST_PAUSE_NS = 60 * SECOND;
     /** A relay that nobody has named is given up after so many attempts. */
@@ -155,7 +158,7 @@ final class RelayPlace {
             return;
         }
         failures = 0;
-        grantedOn = connection;
+        holdBy(connection);
         grantedNs = host.home().nowNs();
         host.protect(relay, TAG, true);
         List<Multiaddr> ways = reservation.addresses().stream()
@@ -171,6 +174,17 @@ final class RelayPlace {
         LinkLoop home = host.home();
         long seconds = Math.clamp(reservation.expiresAtS() - home.epochMs() / 1000, SHORTEST_S, LONGEST_S);
         next.at(home.nowNs() + seconds * SECOND / 2);
+    }
+
+    private void holdBy(@Nullable HostConnection connection) {
+        HostConnection before = grantedOn;
+        grantedOn = connection;
+        if (before != null) {
+            before.loop().execute(before.traffic()::neverIdle);
+        }
+        if (connection != null && connection.speaks(LostWays.PROTOCOL)) {
+            connection.loop().execute(() -> connection.traffic().whenIdle(IDLE_NS, () -> Doubt.greet(connection)));
+        }
     }
 
     /** Whether others are told that we are reached there. */
@@ -222,6 +236,7 @@ final class RelayPlace {
 
     void end() {
         ended = true;
+        holdBy(null);
         next.at(Env.NEVER);
         addresses = List.of();
         show();

@@ -23,6 +23,7 @@ import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayStatus;
 import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,8 @@ public final class RelayService implements HostProtocol {
 
     private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
+    /** The same by whom they lead to. On the home loop. */
+    private final Map<PeerId, List<Circuit>> calls = new HashMap<>();
     /** Of each peer the number of its youngest connection that is no such visit: it has lasted, or asked for a place. On the home loop. */
     private final Map<PeerId, Long> staying = new HashMap<>();
 
@@ -162,6 +165,8 @@ public final class RelayService implements HostProtocol {
     private final class Asker extends CircuitEnd {
         private volatile @Nullable Circuit circuit;
         private volatile @Nullable Called called;
+        /** Guarded by this. */
+        private boolean answered;
 
         Asker(HostConnection connection) {
             super(connection, pace(connection));
@@ -208,6 +213,7 @@ public final class RelayService implements HostProtocol {
             }
             host().count("relay-reserved");
             stays(connection);
+            calls.getOrDefault(connection.remote(), List.of()).forEach(one -> one.asker.call(one));
             // Whoever is reached by way of us is cut off when there are too many connections and this one goes.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
@@ -238,26 +244,57 @@ public final class RelayService implements HostProtocol {
                 refuse(status);
                 return;
             }
-            Circuit begun = new Circuit(connection.remote(), wanted);
+            Circuit begun = new Circuit(this, wanted);
+            calls.computeIfAbsent(wanted, first -> new ArrayList<>()).add(begun);
             circuit = begun;
             if (isOver()) {
                 begun.endOver();
                 return;
             }
-            Optional<HostConnection> to = wayTo(wanted);
-            if (to.isEmpty()) {
+            if (!call(begun)) {
                 begun.endOver();
                 refuse(RelayStatus.NO_RESERVATION);
-                return;
             }
-            Called other = new Called(to.get(), this, begun);
+        }
+
+        /**
+         * Calls; again where nobody has answered and the called has come anew since, as after his router's restart. On the home loop.
+         *
+         * @return whether there was such a connection
+         */
+        private synchronized boolean call(Circuit wanted) {
+            Called before = called;
+            HostConnection to = answered || isOver() ? null : wayTo(wanted.to).orElse(null);
+            if (to == null || (before != null && to.number() <= before.connection.number())) {
+                return false;
+            }
+            Called other = new Called(to, this, wanted);
             called = other;
+            if (before != null) {
+                host().count("relay-called-again");
+                before.reset();
+            }
             RelayTalk calling = RelayTalk.asking(
                     RelayCodec.STOP,
                     RelayMessage.connect(connection.remote(), limits.circuit(), witness.ways(connection.remote())));
-            to.get()
-                    .loop()
-                    .execute(() -> to.get().open(List.of(RelayCodec.STOP.protocol()), new StreamUse<>(calling, other)));
+            to.loop().execute(() -> to.open(List.of(RelayCodec.STOP.protocol()), new StreamUse<>(calling, other)));
+            return true;
+        }
+
+        /** Whether this is the call that counts; no other follows it then. From any thread. */
+        private synchronized boolean isAnsweredBy(Called one) {
+            boolean last = one.equals(called);
+            answered |= last;
+            return last;
+        }
+
+        /** On the home loop. */
+        private void unanswered(Called one, String code) {
+            if (one.equals(called) && !call(one.circuit) && isAnsweredBy(one)) {
+                host().count(code);
+                refuse(RelayStatus.CONNECTION_FAILED);
+                one.circuit.endOver();
+            }
         }
 
         @Override
@@ -287,8 +324,8 @@ public final class RelayService implements HostProtocol {
 
         @Override
         void said(OpenedStream open, RelayMessage message) {
-            agreed = true;
-            if (asker.isOver()) {
+            agreed = asker.isAnsweredBy(this);
+            if (!agreed || asker.isOver()) {
                 open.reset();
                 return;
             }
@@ -304,23 +341,25 @@ public final class RelayService implements HostProtocol {
 
         @Override
         void over(String code) {
-            if (!agreed) {
-                host().count(code);
-                asker.refuse(RelayStatus.CONNECTION_FAILED);
+            if (agreed) {
+                circuit.endOver();
+            } else {
+                host().home().execute(() -> asker.unanswered(this, code));
             }
-            circuit.endOver();
         }
     }
 
     /** A connection that is carried, for those who count. */
     private final class Circuit {
+        private final Asker asker;
         private final PeerId from;
         private final PeerId to;
         private final AtomicBoolean over = new AtomicBoolean();
         private volatile LinkLoop.@Nullable Timer limit;
 
-        Circuit(PeerId from, PeerId to) {
-            this.from = from;
+        Circuit(Asker asker, PeerId to) {
+            this.asker = asker;
+            from = asker.connection.remote();
             this.to = to;
             carried.add(this);
         }
@@ -355,6 +394,7 @@ public final class RelayService implements HostProtocol {
                     if (timer != null) {
                         timer.at(Env.NEVER);
                     }
+                    calls.computeIfPresent(to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
                     book.closed(from, to);
                 });
             }

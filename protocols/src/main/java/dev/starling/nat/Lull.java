@@ -54,6 +54,11 @@ public final class Lull {
         }
     }
 
+    /** When something came last. */
+    public long heardNs() {
+        return heardNs;
+    }
+
     /** Something was said that the other side may answer. */
     public void asked(long nowNs) {
         if (askedNs == Env.NEVER) {

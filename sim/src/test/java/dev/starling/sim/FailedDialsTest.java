@@ -11,9 +11,12 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dial that nobody answers says what stands before both sides, as far as anybody can know, and what helps. */
 final class FailedDialsTest {
@@ -101,6 +104,25 @@ final class FailedDialsTest {
         Peer caller = world.peer(options -> options.srp(false).bootstrap(address));
         assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
                 .contains("none of the peers to begin with is connected", address);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/ip4/0.0.0.0/tcp/4001", "/ip4/0.0.0.0/udp/4001/quic-v1"})
+    void a_wrong_peer_id_to_begin_with_is_told_once_and_blames_no_firewall(String listen) {
+        Peer there = world.peer(options -> options.srp(false).listen(listen));
+        String address = there.addresses().getFirst().withoutPeerId().orElseThrow() + "/p2p/"
+                + world.newIdentity().peerId();
+        List<String> told = new ArrayList<>();
+        Peer caller =
+                world.peer(options -> options.srp(false).bootstrap(address).onWrongBootstrap(told::add));
+        world.run(Duration.ofMinutes(2));
+        assertThat(told)
+                .singleElement()
+                .asString()
+                .contains("the peer id in " + address, there.peerId().toString());
+        assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
+                .contains(told.getFirst())
+                .doesNotContain("lets its port out");
     }
 
     @Test

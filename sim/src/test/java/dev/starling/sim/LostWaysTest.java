@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connection is replaced when its way has gone, and never because somebody is late (docs/protocol/reach.md, "When a way is lost"). */
 class LostWaysTest {
@@ -109,6 +111,52 @@ class LostWaysTest {
             homes.world.run(Duration.ofSeconds(8));
             assertThat(homes.counted("way-silent")).isGreaterThanOrEqualTo(10);
             assertThat(homes.counted("way-not-found-again")).isBetween(1L, 5L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_idle_host_is_called_again_soon_after_its_routers_restart(boolean elsewhere) {
+        for (int seed = 1; seed <= 5; seed++) {
+            try (Homes homes = new Homes(seed, Duration.ZERO, 0)) {
+                homes.world.run(Duration.ofSeconds(seed));
+                homes.world.simulator().rebootNat(homes.world.node(homes.other), elsewhere);
+                Duration gone = homes.world.elapsed();
+                homes.one.connect(List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(10));
+                assertThat(homes.world.elapsed().minus(gone))
+                        .as("seed %d", seed)
+                        .isLessThan(Duration.ofSeconds(8));
+            }
+        }
+    }
+
+    @Test
+    void a_peer_is_closed_soon_although_its_way_has_gone_under_a_ping() {
+        try (Homes homes = new Homes(1, Duration.ZERO, 0)) {
+            Connection connection =
+                    homes.one.connect(List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(5));
+            connection.ping(Duration.ofSeconds(1));
+            homes.world.simulator().add(Rule.always(Rule.Verdict.DROP));
+            assertThatExceptionOfType(PeerException.class).isThrownBy(() -> connection.ping(Duration.ofSeconds(1)));
+            Duration began = homes.world.elapsed();
+            homes.one.close();
+            assertThat(homes.world.elapsed().minus(began)).isLessThanOrEqualTo(Duration.ofSeconds(4));
+        }
+    }
+
+    @Test
+    void what_an_application_has_written_is_waited_for_through_a_longer_silence() {
+        try (Homes homes = new Homes(1, Duration.ZERO, 0)) {
+            List<Integer> read = new ArrayList<>();
+            homes.relay.handle("/sink", stream -> read.add(stream.readAll(1 << 20).length));
+            try (Stream stream = homes.one.open(homes.relay.peerId(), "/sink")) {
+                homes.world.run(Duration.ofSeconds(1));
+                Duration now = homes.world.elapsed();
+                homes.world.simulator().add(Rule.always(Rule.Verdict.DROP).during(now, now.plusSeconds(6)));
+                stream.write(new byte[1000]);
+            }
+            homes.one.close();
+            assertThat(read).containsExactly(1000);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.starling.peer.protocol;
 import dev.starling.core.Env;
 import dev.starling.nat.Lull;
 import dev.starling.peer.link.LinkLoop;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What passes on one connection, for whoever minds that its way may be gone. On the connection's loop, unless it says otherwise. */
@@ -19,6 +20,7 @@ public final class Traffic {
     private final Lull lull = new Lull(PAUSE_NS, PAUSE_NS);
     private LinkLoop.@Nullable Timer timer;
     private @Nullable Runnable told;
+    private LinkLoop.@Nullable Timer idleTimer;
     private long signs;
     private long unansweredBytes;
     private volatile boolean silent;
@@ -37,6 +39,30 @@ public final class Traffic {
     public void watch(Runnable quiet) {
         told = quiet;
         timer = loop.timer(this::look);
+    }
+
+    /** Has somebody told whenever nothing has come for so long, on a connection that is {@link #watch}ed; in place of who was before. */
+    public void whenIdle(long idleNs, Runnable idle) {
+        neverIdle();
+        if (told == null) {
+            return;
+        }
+        idleTimer = loop.timer(() -> {
+            long nowNs = loop.nowNs();
+            long dueNs = lull.heardNs() + idleNs;
+            Objects.requireNonNull(idleTimer).at(dueNs > nowNs ? dueNs : nowNs + idleNs);
+            if (dueNs <= nowNs) {
+                idle.run();
+            }
+        });
+        idleTimer.at(loop.nowNs() + idleNs);
+    }
+
+    /** The end of {@link #whenIdle}. */
+    public void neverIdle() {
+        if (idleTimer != null) {
+            idleTimer.at(Env.NEVER);
+        }
     }
 
     /** Something has come from the other side. */
@@ -80,6 +106,7 @@ public final class Traffic {
     /** The connection is over. */
     public void end() {
         LinkLoop.Timer present = timer;
+        neverIdle();
         told = null;
         timer = null;
         if (present != null) {

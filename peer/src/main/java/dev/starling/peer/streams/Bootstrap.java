@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,6 +47,10 @@ final class Bootstrap {
     /** Which peer answered at an address that names none, so that it is not connected to again and again. */
     private final Map<Multiaddr, PeerId> answered = new HashMap<>();
 
+    /** Addresses at which another peer has answered than they name, with that in words. */
+    private final Map<Multiaddr, String> wrong = new LinkedHashMap<>();
+
+    private final Consumer<? super String> told;
     private int connectionsBefore;
     private boolean begun;
     private boolean waiting;
@@ -70,8 +75,12 @@ final class Bootstrap {
             Consumer<Connecting.Question> ask,
             Runnable dialed) {}
 
-    /** @param below with fewer connections they are dialed again */
-    Bootstrap(List<Multiaddr> addresses, int below, Surroundings around) {
+    /**
+     * @param below with fewer connections they are dialed again
+     * @param told that an address names the wrong peer
+     */
+    Bootstrap(List<Multiaddr> addresses, int below, Consumer<? super String> told, Surroundings around) {
+        this.told = told;
         this.addresses = List.copyOf(addresses);
         this.below = below;
         home = around.home();
@@ -106,6 +115,9 @@ final class Bootstrap {
     Optional<String> trouble() {
         if (addresses.isEmpty() || connections.getAsInt() > 0) {
             return Optional.empty();
+        }
+        if (!wrong.isEmpty()) {
+            return Optional.of("none of the peers to begin with is connected: " + String.join("; ", wrong.values()));
         }
         String what = lastFailure.isEmpty() ? addresses.getFirst() + ": no answer yet" : lastFailure;
         return Optional.of("none of the peers to begin with is connected (" + what
@@ -189,14 +201,28 @@ final class Bootstrap {
 
     private void ask(Optional<PeerId> peer, List<Multiaddr> to) {
         open++;
-        ask.accept(new Connecting.Question(peer, to, false, DIAL_NS, new Outcome(peer.isEmpty() ? to : List.of())));
+        ask.accept(new Connecting.Question(peer, to, false, DIAL_NS, new Outcome(peer, to)));
     }
 
     private final class Outcome implements Connecting.Asker {
-        private final List<Multiaddr> unnamed;
+        private final Optional<PeerId> peer;
+        private final List<Multiaddr> to;
 
-        private Outcome(List<Multiaddr> unnamed) {
-            this.unnamed = unnamed;
+        private Outcome(Optional<PeerId> peer, List<Multiaddr> to) {
+            this.peer = peer;
+            this.to = to;
+        }
+
+        @Override
+        public void tried(List<Attempt> attempts) {
+            for (Attempt attempt : attempts) {
+                // Others are from the book of peers, and nobody's mistake.
+                to.stream()
+                        .filter(address ->
+                                address.withoutPeerId().equals(attempt.address().withoutPeerId()))
+                        .filter(address -> attempt.code().endsWith("wrong-peer"))
+                        .forEach(address -> namesAnother(address, attempt.reason()));
+            }
         }
 
         @Override
@@ -205,7 +231,10 @@ final class Bootstrap {
             if (answered.size() >= ANSWERED_MAX) {
                 answered.clear();
             }
-            unnamed.forEach(address -> answered.put(address, connection.remote()));
+            to.forEach(wrong::remove);
+            if (peer.isEmpty()) {
+                to.forEach(address -> answered.put(address, connection.remote()));
+            }
             closeOne();
         }
 
@@ -214,6 +243,14 @@ final class Bootstrap {
             failed++;
             lastFailure = String.valueOf(why.getMessage());
             closeOne();
+        }
+    }
+
+    private void namesAnother(Multiaddr address, String reason) {
+        String sentence = "the peer id in " + address + " is not that of the peer which answers there (" + reason
+                + "); take the address that it prints now. A peer keeps its id only with a key or a state folder";
+        if (wrong.size() < PEERS_MAX && wrong.putIfAbsent(address, sentence) == null) {
+            told.accept(sentence);
         }
     }
 
@@ -237,6 +274,9 @@ final class Bootstrap {
             all.put("bootstrap.rounds", rounds);
             all.put("bootstrap.reached", reached);
             all.put("bootstrap.failed", failed);
+        }
+        if (!wrong.isEmpty()) {
+            all.put("bootstrap.wrong-peer", (long) wrong.size());
         }
     }
 }

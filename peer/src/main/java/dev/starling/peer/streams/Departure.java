@@ -2,6 +2,8 @@ package dev.starling.peer.streams;
 
 import dev.starling.core.Env;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.Traffic;
+import dev.starling.ping.PingResponder;
 import dev.starling.swarm.ConnectionInput;
 import dev.starling.swarm.ConnectionStack;
 import java.util.Map;
@@ -15,6 +17,11 @@ final class Departure {
     /** What the host itself is saying then, such as who it is, has a moment to come to its end. */
     private static final long LAST_WORDS_NS = 500_000_000L;
 
+    /** What only the host has said is given up after so long without a sign of life: four times a lost packet's repeating. */
+    private static final long SILENCE_NS = 3_000_000_000L;
+    /** And later where it may still be on its way, at 64 kB a second. */
+    private static final long BYTE_NS = 1_000_000_000L / 64_000;
+
     private final HostedConnection connection;
     private final ConnectionStack machine;
     private final StreamUsers users;
@@ -22,6 +29,11 @@ final class Departure {
     private volatile boolean begun;
     private volatile long unarrivedBytes;
     private volatile long takenBytes;
+    /** An application has ended a stream in order, and counts on its bytes. */
+    private boolean promised;
+
+    private long signs = -1;
+    private volatile long awaitedUntilNs = Env.NEVER;
     private boolean said;
 
     Departure(HostedConnection connection, ConnectionStack machine, StreamUsers users) {
@@ -35,9 +47,31 @@ final class Departure {
         return begun;
     }
 
-    /** What was written and may not have come; 0 before it has begun. From any thread. */
-    long unarrivedBytes() {
-        return unarrivedBytes;
+    /** Whether something that was written may not have come, and is worth waiting for; false before it has begun. From any thread. */
+    boolean isAwaited() {
+        return unarrivedBytes > 0 && connection.loop().nowNs() < awaitedUntilNs;
+    }
+
+    /** The end of a stream is about to be said. */
+    void finishes(long stream) {
+        promised |= users.get(stream) instanceof HostedStream ended && counts(ended);
+    }
+
+    /** A ping is of no use to anybody later. */
+    private static boolean counts(HostedStream stream) {
+        return !stream.protocol().equals(PingResponder.PROTOCOL);
+    }
+
+    private void lookForLife() {
+        Traffic traffic = connection.traffic();
+        if (promised || users.applications().stream().anyMatch(Departure::counts)) {
+            awaitedUntilNs = Env.NEVER;
+            signs = -1;
+        } else if (traffic.signs() != signs) {
+            signs = traffic.signs();
+            long underWay = Math.max(traffic.unansweredBytes(), users.waitingBytes() + machine.waitingBytes());
+            awaitedUntilNs = connection.loop().nowNs() + SILENCE_NS + BYTE_NS * underWay;
+        }
     }
 
     /** What was written and has left, all in all. From any thread. */
@@ -58,6 +92,7 @@ final class Departure {
         long waiting = users.waitingBytes() + machine.waitingBytes();
         unarrivedBytes = users.waitingBytes() + machine.unarrivedBytes();
         takenBytes = machine.takenBytes();
+        lookForLife();
         if (said || waiting > 0 || users.hasApplications() || users.carryLinks()) {
             return;
         }

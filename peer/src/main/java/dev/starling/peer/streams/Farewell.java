@@ -39,7 +39,7 @@ final class Farewell {
         boolean over = await(swarm::isEmpty, IDLE);
         long taken = swarm.takenBytes();
         int still = 0;
-        for (int i = 0; i < LONGEST_SECONDS && !over && still < STANDSTILL_SECONDS && swarm.unarrivedBytes() > 0; i++) {
+        for (int i = 0; i < LONGEST_SECONDS && !over && still < STANDSTILL_SECONDS && swarm.isAwaited(); i++) {
             over = await(swarm::isEmpty, Duration.ofSeconds(1));
             long now = swarm.takenBytes();
             still = now == taken ? still + 1 : 0;

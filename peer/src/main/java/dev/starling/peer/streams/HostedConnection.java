@@ -1,6 +1,7 @@
 package dev.starling.peer.streams;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.identity.PublicKey;
@@ -48,6 +49,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final long number;
     private final Link link;
     private final boolean outbound;
+    /** Asked of all connections again and again. */
+    private final boolean relayed;
+
     private final ConnectionFate fate;
     private final ConnectionStack machine;
     private final LoopEnv<ConnectionOutput> env;
@@ -81,6 +85,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         this.link = link;
         this.fate = fate;
         outbound = setup.dialer();
+        relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
         outflow = new Outflow(link);
         ConnectionSetup own = new ConnectionSetup(
                 setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
@@ -121,6 +126,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
     void give(ConnectionInput input) {
         if (gone) {
             return;
+        }
+        if (input instanceof ConnectionInput.Finish(long stream)) {
+            departure.finishes(stream);
         }
         if (handling) {
             later.add(input);
@@ -404,6 +412,11 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public Multiaddr localAddress() {
         return link.localAddress();
+    }
+
+    @Override
+    public boolean relayed() {
+        return relayed;
     }
 
     @Override

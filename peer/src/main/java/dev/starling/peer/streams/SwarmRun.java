@@ -107,6 +107,7 @@ final class SwarmRun implements ConnectionFate {
         bootstrap = new Bootstrap(
                 options.set().streamBootstrap(),
                 options.set().bootstrapBelow(),
+                options.set().bootstrapNews(),
                 new Bootstrap.Surroundings(
                         home, connecting.naming(), kept::size, peer -> kept(peer) != null, this::ask, this::dialed));
         searches = new Searches(
@@ -500,14 +501,13 @@ final class SwarmRun implements ConnectionFate {
         return kept.isEmpty() && leaving.isEmpty();
     }
 
-    /** What was written to closing connections and may not have come. */
-    long unarrivedBytes() {
+    /** Whether something that was written to closing connections is still waited for. */
+    boolean isAwaited() {
         return kept.values().stream()
-                .mapToLong(connection -> connection.departure().unarrivedBytes())
-                .sum();
+                .anyMatch(connection -> connection.departure().isAwaited());
     }
 
-    /** What closing connections have taken of that, all in all. */
+    /** What closing connections have taken, all in all. */
     long takenBytes() {
         return kept.values().stream()
                 .mapToLong(connection -> connection.departure().takenBytes())
