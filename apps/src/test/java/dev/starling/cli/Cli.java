@@ -33,6 +33,7 @@ public final class Cli {
     private Map<String, String> environment = Map.of();
     private InputStream in = InputStream.nullInputStream();
     private boolean terminal;
+    private Optional<World> world = Optional.empty();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private OutputStream stdout = out;
@@ -75,6 +76,12 @@ public final class Cli {
     /** stdout goes there, and to no {@link Result}. */
     public Cli writes(OutputStream output) {
         stdout = output;
+        return this;
+    }
+
+    /** In place of the real one, for a command that opens no host. */
+    public Cli in(World other) {
+        world = Optional.of(other);
         return this;
     }
 
@@ -205,7 +212,7 @@ public final class Cli {
 
             @Override
             public World open(Consumer<String> problems) {
-                return real.open(problems);
+                return world.orElseGet(() -> real.open(problems));
             }
 
             @Override

@@ -1,5 +1,6 @@
 package dev.starling.cli.find;
 
+import dev.starling.cli.address.AnnouncedAddress;
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -63,7 +64,7 @@ public final class ProvideCommand extends CliCommand {
     @Option(
             names = "--announce",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = AnnouncedAddress.class,
             order = 14,
             description =
                     "Where this peer is reached besides, such as by a program of yours with the same --key; with --once others"

@@ -19,7 +19,9 @@ final class FirstPeers {
     static void watch(Peer peer, List<Multiaddr> bootstrap, Stop stop, Console console) {
         while (!bootstrap.isEmpty() && !stop.within(LOOK_EVERY)) {
             Map<String, Long> counters = peer.status().counters();
-            if (counters.getOrDefault("bootstrap.reached", 0L) > 0) {
+            // Where another peer answers, that has been said.
+            if (counters.getOrDefault("bootstrap.reached", 0L) > 0
+                    || counters.getOrDefault("bootstrap.wrong-peer", 0L) >= bootstrap.size()) {
                 return;
             }
             // The second round begins a while after the first one is over.

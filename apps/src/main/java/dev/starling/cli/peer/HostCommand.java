@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.AnnouncedAddress;
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -64,7 +65,7 @@ public final class HostCommand extends CliCommand {
     @Option(
             names = "--announce",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = AnnouncedAddress.class,
             order = 10,
             description = "Where others reach this host besides, as behind a NAT or a proxy; they are told; may be"
                     + " repeated.")

@@ -95,7 +95,7 @@ public final class HostSession implements AutoCloseable {
                     ? settings.identity
                     : shell.worlds().identity(settings.key, state, world);
             Peer peer = world.peer(identity, options -> {
-                options.srp(false).security(settings.security);
+                options.srp(false).security(settings.security).onWrongBootstrap(console::note);
                 if (state != null) {
                     options.store(state.store());
                 }
@@ -136,7 +136,7 @@ public final class HostSession implements AutoCloseable {
         }
         Duration began = world.elapsed();
         try {
-            Connection connection = await("connect", () -> persistently(address, settings.timeout));
+            Connection connection = await("connect", () -> persistently(world, peer, address, settings.timeout));
             return new Reached(connection, world.elapsed().minus(began));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
@@ -152,7 +152,7 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** An attempt has a time of its own, after which another is made while there is time for the whole. */
-    private Connection persistently(Multiaddr address, Duration timeout) {
+    static Connection persistently(World world, Peer peer, Multiaddr address, Duration timeout) {
         Duration end = world.elapsed().plus(timeout);
         PeerException late = null;
         for (Duration left = timeout; ; left = end.minus(world.elapsed())) {

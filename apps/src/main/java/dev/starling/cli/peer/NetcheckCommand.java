@@ -65,7 +65,8 @@ public final class NetcheckCommand extends CliCommand {
     @Option(
             names = "--router",
             order = 12,
-            description = "Also ask the router to open a port by PCP, NAT-PMP or UPnP, and shut it again.")
+            description =
+                    "Ask the router to open a port by PCP, NAT-PMP or UPnP, and shut it again; needs no reflector.")
     private boolean router;
 
     @Option(
@@ -92,6 +93,9 @@ public final class NetcheckCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
+        if (router && !lifetime && reflectors.isEmpty() && seeds.isEmpty() && turn == null) {
+            return routerAlone(console);
+        }
         List<Endpoint> endpoints = whomToAsk(console);
         try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
             NatReport report =
@@ -138,6 +142,16 @@ public final class NetcheckCommand extends CliCommand {
                     .ifPresent(why -> {
                         throw new CommandFailed("the TURN server does not work: " + why);
                     });
+            return ExitCode.DONE;
+        }
+    }
+
+    private int routerAlone(Console console) {
+        try (NetcheckSession session = NetcheckSession.open(shell(), List.of())) {
+            String portMapping = session.asksRouter();
+            console.result(
+                    () -> NetcheckLines.jsonOfRouter(portMapping),
+                    () -> NetcheckLines.textOfRouter(portMapping, console.paint()));
             return ExitCode.DONE;
         }
     }

@@ -56,6 +56,27 @@ record NetcheckLines(
         return line;
     }
 
+    /** Where nobody but the router was asked: the same fields. */
+    static JsonLine jsonOfRouter(String portMapping) {
+        return JsonLine.event("netcheck")
+                .with("kind", UNKNOWN)
+                .with("confidence", word(NatReport.Confidence.LOW))
+                .withNull("udp")
+                .with("mapping", UNKNOWN)
+                .with("filtering", UNKNOWN)
+                .with("allocation", UNKNOWN)
+                .withNull("hairpin")
+                .with("addresses", List.<String>of())
+                .with("portMapping", portMapping)
+                .with("asked", 0)
+                .with("answered", 0);
+    }
+
+    static String textOfRouter(String portMapping, Paint paint) {
+        return "port mapping       " + portMapping + "\n"
+                + paint.faint("Only the router was asked; --reflector or --bootstrap tell the kind of NAT.");
+    }
+
     /** A reflector with one address answers from another port, and never as a stranger. */
     private boolean strangersUntried() {
         return report.confidence() == NatReport.Confidence.LOW

@@ -266,6 +266,14 @@ class HostCommandsTest {
     }
 
     @Test
+    void a_host_says_that_the_peer_to_begin_with_has_another_id() throws InterruptedException {
+        String wrong = tcp.replaceAll("/p2p/.*", "") + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq";
+        Running host = new Cli().start("host", "--bootstrap", wrong);
+        host.until("the peer id in " + wrong + " is not that of the peer which answers there");
+        assertThat(host.stop().err()).doesNotContain("nobody answers");
+    }
+
+    @Test
     void others_are_told_where_a_host_is_reached_besides() throws InterruptedException {
         String outside = "/ip4/203.0.113.7/tcp/4001";
         Running behindNat = new Cli().start("host", "--announce", outside, "--json");
@@ -278,8 +286,14 @@ class HostCommandsTest {
                 Cli.run("host", "--announce", outside + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq");
         assertThat(another.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(another.err()).contains("names another peer");
-        failed(Cli.run("host", "--announce", "/ip4/0.0.0.0/tcp/4001"), "cannot announce", "nobody can be reached");
-        failed(Cli.run("host", "--announce", "/dns/me.example/tcp/0"), "cannot announce", "nobody can be reached");
+        for (String command : List.of("host", "provide")) {
+            for (String nowhere :
+                    List.of("/ip4/0.0.0.0/tcp/4001", "/dns/me.example/tcp/0", "/ip4/203.0.113.7/udp/0/quic-v1")) {
+                Result refused = Cli.run(command, "--announce", nowhere);
+                assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+                assertThat(refused.err()).contains("--announce", nowhere, "nobody can be reached");
+            }
+        }
     }
 
     @Test

@@ -7,6 +7,9 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.sim.NatConfig;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -37,6 +40,20 @@ class NetcheckCommandTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(Json.object(result.out())).containsEntry("kind", "open").containsEntry("udp", true);
         seed.stop();
+    }
+
+    @Test
+    void the_router_is_asked_without_any_reflector() {
+        SimulatedWorld willing =
+                SimulatedWorld.seeded(1).natDoors(NatConfig.Doors.GRANTED).nextNat(NatKind.PRC);
+        Result result = new Cli().in(willing).call("netcheck", "--router", "--json");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(Json.object(result.out()))
+                .containsEntry("portMapping", "pcp")
+                .containsEntry("kind", "unknown");
+        Result deaf =
+                new Cli().in(SimulatedWorld.seeded(1).nextNat(NatKind.PRC)).call("netcheck", "--router");
+        assertThat(deaf.out()).contains("port mapping       none", "Only the router was asked");
     }
 
     @Test
