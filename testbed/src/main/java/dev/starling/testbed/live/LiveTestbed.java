@@ -307,7 +307,8 @@ public final class LiveTestbed {
                     same,
                     same
                             ? "exactly the same as the recorded run, until here"
-                            : "not the same as the recorded run: another version of Starling has recorded it"));
+                            : "not the same as the recorded run: something else was done meanwhile, or another"
+                                    + " version of Starling has recorded it"));
         }
         endOfScript = Duration.ZERO;
     }

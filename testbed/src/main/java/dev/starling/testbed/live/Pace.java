@@ -17,6 +17,7 @@ final class Pace {
     private final @Nullable SimulatedWorld world;
     private double speed;
     private boolean paused;
+    private boolean behind;
     private long stepsNs;
     private long wallNs = System.nanoTime();
 
@@ -69,7 +70,7 @@ final class Pace {
 
     /** Whether there is more to do than to wait for a control. */
     boolean busy() {
-        return world != null && (stepsNs > 0 || (!paused && Double.isInfinite(speed)));
+        return world != null && (stepsNs > 0 || (!paused && (behind || Double.isInfinite(speed))));
     }
 
     /** Lets so much time pass as has become due since the last time, but not beyond a time of the world. */
@@ -88,8 +89,19 @@ final class Pace {
             simulated.run(Duration.ofNanos(stepNs));
         } else if (!paused) {
             long dueNs = Double.isInfinite(speed) ? AT_ONCE.toNanos() : (long) (sinceNs * speed);
-            simulated.run(Duration.ofNanos(Math.min(dueNs, mostNs)));
+            behind = !catchUp(simulated, Math.min(dueNs, mostNs));
         }
+    }
+
+    /** Whether so much time has passed. A speed that the machine does not reach must not keep controls and pages waiting. */
+    private boolean catchUp(SimulatedWorld simulated, long dueNs) {
+        long leftNs = dueNs;
+        do {
+            long sliceNs = Math.min(leftNs, AT_ONCE.toNanos());
+            simulated.run(Duration.ofNanos(sliceNs));
+            leftNs -= sliceNs;
+        } while (leftNs > 0 && System.nanoTime() - wallNs < WALL_MAX_NS);
+        return leftNs == 0;
     }
 
     /** Lets so much time pass, whatever was asked for. */
