@@ -7,4 +7,12 @@ public interface Onlooker {
 
     /** How it looks now. */
     void sees(OverlayPicture picture);
+
+    /**
+     * A round is over, whether anybody has looked or not.
+     *
+     * @param beganMs when its message or its searches began, in the time of the world
+     * @param picture as it looks at its end
+     */
+    default void roundIsOver(double beganMs, OverlayPicture picture) {}
 }

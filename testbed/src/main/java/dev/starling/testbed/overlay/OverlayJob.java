@@ -135,6 +135,7 @@ public final class OverlayJob implements AutoCloseable {
     private OverlayRound round(Duration atMost, BooleanSupplier done) {
         net.count();
         Traffic.Count before = traffic.count();
+        double beganMs = world.elapsed().toNanos() / 1e6;
         net.begin();
         await(atMost, done);
         net.count();
@@ -161,6 +162,9 @@ public final class OverlayJob implements AutoCloseable {
                 downloads.failed());
         events.clear();
         rounds.add(round);
+        if (onlooker != null) {
+            onlooker.roundIsOver(beganMs, picture());
+        }
         return round;
     }
 
@@ -254,7 +258,8 @@ public final class OverlayJob implements AutoCloseable {
     private void requireAlive(List<Integer> peers) {
         for (int peer : peers) {
             if (!net.alive().contains(peer)) {
-                throw new IllegalArgumentException("there is no peer " + peer + "; there are " + net.alive());
+                throw new IllegalArgumentException(
+                        "there is no peer " + peer + " among the " + net.alive().size() + " that are up");
             }
         }
     }
@@ -262,7 +267,8 @@ public final class OverlayJob implements AutoCloseable {
     private void killAll(List<Integer> chosen) {
         requireAlive(chosen);
         if (net.alive().size() - chosen.size() < PEERS_LEFT_MIN) {
-            throw new IllegalArgumentException("two peers have to stay; there are " + net.alive());
+            throw new IllegalArgumentException(
+                    "two peers have to stay; there are " + net.alive().size());
         }
         chosen.forEach(net::kill);
     }

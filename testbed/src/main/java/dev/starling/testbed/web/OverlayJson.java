@@ -17,38 +17,50 @@ final class OverlayJson {
     static byte[] event(String command, String scenario, OverlayPicture picture) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "overlay");
-            json.writeStringProperty("world", picture.world());
-            json.writeStringProperty("overlay", picture.kind().toString());
             json.writeStringProperty("command", command);
             json.writeStringProperty("scenario", scenario);
-            json.writeNumberProperty("timeMs", picture.timeMs());
-            json.writeStringProperty("cut", picture.cut());
-            JsonBytes.array(json, "peers", () -> {
-                for (Node peer : picture.peers()) {
-                    JsonBytes.row(json, peer.number(), peer.place(), peer.hostile(), peer.score());
-                }
-            });
-            JsonBytes.array(
-                    json, "links", () -> picture.links().forEach(link -> JsonBytes.row(json, link.low(), link.high())));
-            JsonBytes.array(json, "walks", () -> picture.walks().forEach(walk -> walk(json, walk)));
-            List<OverlayRound> rounds = picture.rounds();
-            JsonBytes.array(json, "rounds", () -> {
-                for (OverlayRound round : rounds.subList(Math.max(0, rounds.size() - ROUNDS_MAX), rounds.size())) {
-                    JsonBytes.row(
-                            json,
-                            round.number(),
-                            round.event(),
-                            round.alive(),
-                            round.wanted(),
-                            round.possible(),
-                            round.reached(),
-                            round.hopsMax(),
-                            round.latencyMsP50(),
-                            round.latencyMsMax(),
-                            round.messages(),
-                            round.duplicates());
-                }
-            });
+            picture(json, picture, ROUNDS_MAX);
+        });
+    }
+
+    /** At the end of a round, of all rounds with this one alone. */
+    static byte[] round(double beganMs, OverlayPicture picture) {
+        return JsonBytes.object(json -> {
+            json.writeNumberProperty("beganMs", beganMs);
+            picture(json, picture, 1);
+        });
+    }
+
+    private static void picture(JsonGenerator json, OverlayPicture picture, int roundsMax) {
+        json.writeStringProperty("world", picture.world());
+        json.writeStringProperty("overlay", picture.kind().toString());
+        json.writeNumberProperty("timeMs", picture.timeMs());
+        json.writeStringProperty("cut", picture.cut());
+        JsonBytes.array(json, "peers", () -> {
+            for (Node peer : picture.peers()) {
+                JsonBytes.row(json, peer.number(), peer.place(), peer.hostile(), peer.score());
+            }
+        });
+        JsonBytes.array(
+                json, "links", () -> picture.links().forEach(link -> JsonBytes.row(json, link.low(), link.high())));
+        JsonBytes.array(json, "walks", () -> picture.walks().forEach(walk -> walk(json, walk)));
+        List<OverlayRound> rounds = picture.rounds();
+        JsonBytes.array(json, "rounds", () -> {
+            for (OverlayRound round : rounds.subList(Math.max(0, rounds.size() - roundsMax), rounds.size())) {
+                JsonBytes.row(
+                        json,
+                        round.number(),
+                        round.event(),
+                        round.alive(),
+                        round.wanted(),
+                        round.possible(),
+                        round.reached(),
+                        round.hopsMax(),
+                        round.latencyMsP50(),
+                        round.latencyMsMax(),
+                        round.messages(),
+                        round.duplicates());
+            }
         });
     }
 

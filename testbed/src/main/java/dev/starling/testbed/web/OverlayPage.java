@@ -67,10 +67,16 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
         stage.sees(picture);
     }
 
+    @Override
+    public void roundIsOver(double beganMs, OverlayPicture picture) {
+        stage.roundIsOver(beganMs, picture);
+    }
+
     private WebAnswer answer(WebRequest request) {
         boolean post = request.method().equals("POST");
         return switch (request.path()) {
             case "/api/events" -> post ? notThere() : new WebAnswer.Events(stage::join);
+            case "/api/rounds" -> post ? notThere() : stage.rounds(request);
             case "/api/control" -> post ? stage.control(request) : notThere();
             default -> post ? notThere() : file(request.path());
         };

@@ -28,6 +28,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     private final Optional<OverlayScenario> scenario;
     private final List<EventStream> readers = new CopyOnWriteArrayList<>();
     private final List<String> done = new CopyOnWriteArrayList<>();
+    private final KeptRounds kept = new KeptRounds();
     private volatile @Nullable OverlayPicture latest;
 
     /**
@@ -56,6 +57,20 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         latest = picture;
         byte[] event = event(picture);
         readers.removeIf(reader -> !reader.send(event));
+    }
+
+    @Override
+    public void roundIsOver(double beganMs, OverlayPicture picture) {
+        kept.keep(picture.rounds().getLast().number(), OverlayJson.round(beganMs, picture));
+    }
+
+    /** The rounds that are over, from the one that is asked for on. */
+    WebAnswer rounds(WebRequest request) {
+        try {
+            return WebAnswer.json(kept.from(request.number("from", 0, Integer.MAX_VALUE, 0)));
+        } catch (IllegalArgumentException e) {
+            return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Nothing more is shown to those who look, and they are somebody else's. */

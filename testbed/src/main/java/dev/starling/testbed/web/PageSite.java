@@ -60,6 +60,9 @@ final class PageSite implements Site {
                     case "GET/api/checks" -> {
                         return WebAnswer.json(stage.get().checks());
                     }
+                    case "GET/api/rounds" -> {
+                        return stage.get().rounds(request);
+                    }
                     case "POST/api/control" -> {
                         return stage.get().control(request);
                     }

@@ -1,6 +1,7 @@
 package dev.starling.testbed.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.Progress;
@@ -71,6 +72,15 @@ class OverlaySceneTest {
             assertThat(picture.kind()).isEqualTo(OverlayKind.GNUTELLA);
             assertThat(picture.rounds().getLast().isWhole()).isTrue();
             assertThat(picture.rounds()).hasSize(3);
+        }
+    }
+
+    @Test
+    void a_refusal_does_not_list_everybody() {
+        try (SimulatedWorld world = SimulatedWorld.seeded(5);
+                OverlayJob job = job(world, OverlayKind.GOSSIP)) {
+            assertThatThrownBy(() -> job.obey(OverlayControl.parse("kill 77")))
+                    .hasMessage("there is no peer 77 among the 12 that are up");
         }
     }
 

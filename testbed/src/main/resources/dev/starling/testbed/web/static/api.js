@@ -14,6 +14,14 @@ if (location.hash) {
   history.replaceState(null, '', location.pathname); // Neither the token nor the run stays in the address bar.
 }
 
+// An address that is pasted into this tab differs only behind the #, and for that a browser loads nothing.
+addEventListener('hashchange', event => {
+  if (new URL(event.newURL).hash.includes('=')) {
+    history.replaceState(null, '', event.newURL);
+    location.reload();
+  }
+});
+
 /** Puts what one looks at into the address, so that it opens the same again. */
 export function look(part) {
   Object.assign(looked, part);
@@ -35,6 +43,11 @@ export class Refused extends Error {
   }
 }
 
+/** As fetch, but that it says in plain words when nobody answers. */
+export const ask = (path, options) => fetch(path, options).catch(() => {
+  throw new Error('Starling does not answer: it may have ended.');
+});
+
 async function answer(response) {
   const body = await response.json().catch(() => ({}));
   if (!response.ok) {
@@ -47,7 +60,7 @@ export async function get(path) {
   if (isSaved) {
     return fromFile(path);
   }
-  return answer(await fetch(path, { headers: headers() }));
+  return answer(await ask(path, { headers: headers() }));
 }
 
 function fromFile(path) {
@@ -64,7 +77,7 @@ export async function post(path, body) {
   if (isSaved) {
     throw new Refused(405, 'This run was saved: it can be watched, and not be changed.');
   }
-  return answer(await fetch(path, {
+  return answer(await ask(path, {
     method: 'POST',
     headers: { ...headers(), 'Content-Type': 'application/json' },
     body: JSON.stringify(body),

@@ -2,7 +2,8 @@
 import { store, take, onChange, changed, seconds, millis } from './store.js';
 import { follow, get, isSaved, sharedRun, look, looked } from './api.js';
 import { theme, applyTheme } from './colours.js';
-import { press, replay, toast } from './controls.js';
+import { press, replay } from './controls.js';
+import { toast } from './toast.js';
 import { element, table, whileOpen } from './tables.js';
 import * as network from './network.js';
 import * as spacetime from './spacetime.js';
@@ -162,8 +163,14 @@ onChange(what => {
   fillTable();
 });
 
+/** An overlay has taken the testbed's place, and has a page of its own. */
+function makeRoom() {
+  look({ view: null, peer: null, trace: null, time: null });
+  location.reload();
+}
+
 const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], saved: ['on', 'a saved run'] };
-follow(event => event.type === 'overlay' ? location.reload() : take(event), state => {
+follow(event => event.type === 'overlay' ? makeRoom() : take(event), state => {
   const [style, text] = STATES[state];
   $('connection').className = 'dot ' + style;
   $('connection').textContent = text;
@@ -176,14 +183,6 @@ follow(event => event.type === 'overlay' ? location.reload() : take(event), stat
   }
   if (state === 'refused') {
     toast('This page belongs to another run. Open the address that the testbed printed when it started: it carries the token of this run.', false);
-  }
-});
-
-// An address that is pasted into this tab differs only behind the #, and for that a browser loads nothing.
-addEventListener('hashchange', event => {
-  if (new URL(event.newURL).hash.includes('=')) {
-    history.replaceState(null, '', event.newURL);
-    location.reload();
   }
 });
 
@@ -291,7 +290,7 @@ document.addEventListener('keydown', event => {
 
 show(names.includes(looked.view) ? looked.view : 'network');
 if (!isSaved && !localStorage.getItem('starling-toured') && !Object.values(looked).some(Boolean)) {
-  toast('New here? Press Lessons to learn in two minutes, or Tour to be shown around.');
+  toast('New here? Press Lessons to learn in two minutes, or Tour to be shown around.', true, 8000);
 }
 
 // What the page shows, for tests that compare it with the testbed behind it.

@@ -1,6 +1,7 @@
 // Keeps messages to be compared, and makes the two that teachers ask for most by itself.
 import { store, live } from './store.js';
-import { send, toast } from './controls.js';
+import { send } from './controls.js';
+import { toast } from './toast.js';
 import { hops, choose } from './spread.js';
 import { read, events } from './log.js';
 import { keep, ofOverlay } from './kept.js';

@@ -2,6 +2,7 @@
 import { store, live, onChange, changed, seconds } from './store.js';
 import { post, isSaved, look } from './api.js';
 import { element } from './tables.js';
+import { toast } from './toast.js';
 import { beforehand, goOn, holdBack } from './spread.js';
 import { goTo, again, now as returnToNow } from './timeline.js';
 
@@ -124,20 +125,6 @@ async function begin(path, body) {
     toast(problem.message, false);
     return problem.message;
   }
-}
-
-let toastTimer;
-export function toast(text, ok = true) {
-  const box = $('toast');
-  box.textContent = text;
-  box.className = ok ? 'toast' : 'toast no';
-  box.hidden = false;
-  if (box.matches(':popover-open')) {
-    box.hidePopover();
-  }
-  box.showPopover(); // Above a dialog, too.
-  clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => { box.hidden = true; }, ok ? 3500 : 7000);
 }
 
 document.querySelectorAll('[data-command]').forEach(control => {

@@ -1,7 +1,7 @@
 // For the lecture hall: the picture alone on the screen, with large labels; pictures and whole runs to keep.
 import { store, changed, seconds } from './store.js';
 import { colour } from './colours.js';
-import { toast } from './controls.js';
+import { toast } from './toast.js';
 import { SvgContext, download, fineCanvas, painted, standalone } from './picture.js';
 import { fullScreenSwitch } from './full-screen.js';
 import { asPage } from './saved.js';

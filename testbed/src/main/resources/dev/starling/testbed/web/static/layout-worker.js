@@ -5,6 +5,7 @@ let simulation;
 let nodes = [];
 let byNumber = new Map();
 let running = false;
+let first = false; // Whether nothing has been told of this graph yet.
 let order = '';
 const FEW = 300; // So many are drawn large, and need this much room each:
 const ROOM = 12;
@@ -67,6 +68,7 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
     .force('room', nodes.length <= FEW + 2 ? d3.forceCollide(ROOM) : null)
     .force('x', d3.forceX(node => wanted(node.number)).strength(pull(apart ? .25 : .03))).force('y', d3.forceY().strength(pull(.03)));
   simulation.alpha(before.size === 0 ? 1 : .4);
+  first = true;
   if (!running) {
     running = true;
     tick();
@@ -81,7 +83,8 @@ function tick() {
   const positions = new Float32Array(nodes.length * 3);
   nodes.forEach((node, index) => positions.set([node.number, node.x, node.y], 3 * index));
   const hot = simulation.alpha() > .01;
-  postMessage({ positions, hot }, [positions.buffer]);
+  postMessage({ positions, hot, first }, [positions.buffer]);
+  first = false;
   running = hot;
   if (hot) {
     setTimeout(tick, nodes.length > 2000 ? 40 : 8);

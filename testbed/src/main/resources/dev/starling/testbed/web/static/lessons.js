@@ -1,6 +1,7 @@
 // Lessons on the page of a testbed.
 import { store, onChange } from './store.js';
-import { sendWatched, toast } from './controls.js';
+import { sendWatched } from './controls.js';
+import { toast } from './toast.js';
 import { teach, begun, goesOn } from './lesson.js';
 import { seen } from './spread.js';
 import { showLatestCut } from './spacetime.js';

@@ -71,7 +71,10 @@ function sendGraph() {
 }
 
 worker.onmessage = event => {
-  const { positions, hot } = event.data;
+  const { positions, hot, first } = event.data;
+  if (calm.matches && hot && !first) {
+    return; // Peers do not glide for those who want less motion: they are where they begin, and then where they stay.
+  }
   settled = new Map();
   for (let i = 0; i < positions.length; i += 3) {
     settled.set(positions[i], { x: positions[i + 1], y: positions[i + 2] });

@@ -8,6 +8,7 @@ const box = document.getElementById('peer');
 let opened = false;
 let asked = 0;
 let last = 0;
+let waiting = 0; // Questions without an answer: a busy testbed is not asked again and again.
 let stale = false; // Something has changed since it was asked for.
 
 async function show() {
@@ -25,16 +26,20 @@ async function show() {
   }
   const request = ++asked;
   last = performance.now();
+  waiting++;
   try {
     const peer = await get('/api/peer/' + number);
     if (request === asked) {
       draw(peer);
     }
   } catch (problem) {
+    stale ||= problem.status === 503;
     if (request === asked && opened) {
       box.hidden = false;
       box.replaceChildren(headed(number), element('p', problem.message, 'hint'));
     }
+  } finally {
+    waiting--;
   }
 }
 
@@ -99,7 +104,7 @@ onChange(what => {
   } else if (what.has('all')) {
     opened = false;
     box.hidden = true;
-  } else if (opened && stale && (isSaved || !store.ended) && performance.now() - last > 1000) {
+  } else if (opened && stale && !waiting && (isSaved || !store.ended) && performance.now() - last > 1000) {
     show();
   }
 });

@@ -1,12 +1,12 @@
 // A run as one file: the page with all its parts, and what the testbed knows, so that it plays without both.
 import { live } from './store.js';
-import { get } from './api.js';
+import { ask, get } from './api.js';
 
 const TRACES_MAX = 80;
 const PART = 20_000;
 
 async function file(path) {
-  const response = await fetch(path);
+  const response = await ask(path);
   if (!response.ok) {
     throw new Error(`${path} is not there any more`);
   }
@@ -76,18 +76,37 @@ const map = document.createElement('script');
 map.type = 'importmap';
 map.textContent = JSON.stringify({ imports: Object.fromEntries(Object.entries(parts.modules).map(([name, text]) => ['starling/' + name, url(text, 'text/javascript')])) });
 document.head.append(map);
-await import('starling/app.js');`;
+await import('starling/' + parts.first);`;
 
-/** The whole run as the text of a page. */
-export async function asPage() {
-  const [run, found, html, style, mark, d3, echarts, worker] = await Promise.all([
-    knowledge(), modules('app.js'), file('/'), file('/style.css'), file('/mark.svg'), file('/lib/d3.min.js'), file('/lib/echarts.min.js'), file('/layout-worker.js')]);
-  const parts = { modules: Object.fromEntries(found), libraries: [d3, echarts], worker: d3 + '\n' + worker.replace(/^importScripts.*$/m, '') };
-  const [packedParts, packedRun] = await Promise.all([packed(JSON.stringify(parts)), packed(JSON.stringify(run))]);
+const named = (html, pattern) => [...html.matchAll(pattern)].map(([, name]) => name);
+
+/** A page with all that it names, and a run in place of the testbed that it would ask. */
+async function asFile(path, run, worker = '') {
+  const [html, mark] = await Promise.all([file(path), file('/mark.svg')]);
+  const [first] = named(html, /<script src="\/([a-z-]+\.js)" type="module">/g);
+  const [found, libraries, styles] = await Promise.all([
+    modules(first), Promise.all(named(html, /<script src="(\/lib\/[^"]+)"/g).map(file)), Promise.all(named(html, /<link rel="stylesheet" href="([^"]+)">/g).map(file))]);
+  const [packedParts, packedRun] = await Promise.all([packed(JSON.stringify({ first, modules: Object.fromEntries(found), libraries, worker })), packed(JSON.stringify(run))]);
   const image = 'data:image/svg+xml,' + encodeURIComponent(mark);
   return html
     .replace(/<script src=.*<\/script>\n/g, '')
     .replaceAll('/mark.svg', () => image)
-    .replace('<link rel="stylesheet" href="/style.css">', () => `<style>\n${style}</style>`)
+    .replace(/<link rel="stylesheet" href="[^"]+">/g, () => `<style>\n${styles.shift()}</style>`)
     .replace('</body>', () => `<script type="text/plain" id="saved-parts">${packedParts}</script>\n<script type="text/plain" id="saved-run">${packedRun}</script>\n<script type="module">${BEGIN}</script>\n</body>`);
+}
+
+/** The whole run of a testbed as the text of a page. */
+export async function asPage() {
+  const [run, d3, worker] = await Promise.all([knowledge(), file('/lib/d3.min.js'), file('/layout-worker.js')]);
+  return asFile('/index.html', run, d3 + '\n' + worker.replace(/^importScripts.*$/m, ''));
+}
+
+/** That of an overlay, as it stood when the last of its rounds was over. */
+export async function asOverlayPage() {
+  const kept = await get('/api/rounds');
+  if (!kept.rounds.length) {
+    throw new Error('No round is over yet.');
+  }
+  const overview = { ...kept.rounds.at(-1), type: 'overlay', scenario: '', rounds: kept.rounds.map(round => round.rounds[0]) };
+  return asFile('/overlay.html', { overview, answers: { '/api/rounds': kept } });
 }

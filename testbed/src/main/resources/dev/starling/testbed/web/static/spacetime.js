@@ -4,15 +4,16 @@ import { hidden } from './kinds.js';
 import { colour, kindColour } from './colours.js';
 import { SENT, LOST } from './events.js';
 import { events, read } from './log.js';
-import { hops } from './spread.js';
 import { table, whileOpen } from './tables.js';
 import { select } from './network.js';
-import { inRows, distanceToLine } from './picture.js';
+import { distanceToLine } from './picture.js';
+import { LEFT, TOP, paintAxes, strokeArrows, paintMarks, paintChosen, paintCut } from './spacetime-paint.js';
 import { load as loadSnapshots, latest } from './snapshots.js';
 
 const $ = id => document.getElementById(id);
 const canvas = $('st-canvas');
-const LEFT = 62, TOP = 26, HASTY = 6_000;
+const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const HASTY = 6_000;
 let shown = false, loading = false;
 let t0 = 0, t1 = 2e9, row0 = 0, rowHeight = 22;
 let lanes = [];
@@ -71,6 +72,7 @@ function makeLanes() {
 const x = timeNs => LEFT + (timeNs - t0) / (t1 - t0) * (size.w - LEFT - 10);
 const timeAt = px => t0 + (px - LEFT) / (size.w - LEFT - 10) * (t1 - t0);
 const y = lane => TOP + (lane - row0 + .5) * rowHeight;
+const scene = () => ({ x, y, size, t0, t1, lanes, laneOf, rowHeight });
 
 const chosenSnapshot = () => latest().find(each => 's' + each.id === $('st-cut').value);
 
@@ -121,59 +123,19 @@ function draw() {
 export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { context.setTransform(dpr, 0, 0, dpr, 0, 0); paint(context); } });
 
 function paint(context) {
-  drawAxes(context);
+  paintAxes(context, scene());
   context.save();
   context.beginPath();
   context.rect(LEFT, TOP - 4, size.w - LEFT, size.h - TOP + 4);
   context.clip();
   const crossing = cut();
   drawMessages(context, crossing);
-  drawChosen(context);
-  drawMarks(context);
+  paintChosen(context, scene());
+  paintMarks(context, scene());
   if (crossing) {
-    drawCut(context, crossing);
+    paintCut(context, scene(), crossing);
   }
   context.restore();
-}
-
-function drawAxes(context) {
-  context.font = `${document.body.classList.contains('hall') ? 15 : 11}px system-ui, sans-serif`;
-  context.textAlign = 'center';
-  context.fillStyle = colour('dim');
-  context.strokeStyle = colour('line');
-  context.lineWidth = 1;
-  const scale = d3.scaleLinear([t0 / 1e6, t1 / 1e6], [LEFT, size.w - 10]);
-  context.beginPath();
-  const ticks = scale.ticks(Math.max(3, Math.floor(size.w / 130)));
-  const spread = ticks.length > 1 ? ticks[1] - ticks[0] : 1;
-  for (const tick of ticks) {
-    context.moveTo(scale(tick), TOP - 6);
-    context.lineTo(scale(tick), size.h);
-    context.fillText(spread >= 100 ? (tick / 1000).toFixed(1) + ' s' : tick.toFixed(spread < 1 ? 2 : 0) + ' ms', scale(tick), 13);
-  }
-  context.stroke();
-  context.textAlign = 'right';
-  context.strokeStyle = colour('faint');
-  context.globalAlpha = .5;
-  context.beginPath();
-  const every = Math.max(1, Math.ceil(13 / rowHeight));
-  lanes.forEach((number, lane) => {
-    const py = y(lane);
-    if (py < TOP - 2 || py > size.h + 4) {
-      return;
-    }
-    const end = store.dead.has(number) ? Math.max(LEFT, Math.min(size.w, x(store.dead.get(number)))) : size.w;
-    context.moveTo(LEFT, py);
-    context.lineTo(end, py);
-    if (lane % every === 0) {
-      context.globalAlpha = 1;
-      context.fillStyle = number === store.a ? colour('warm') : colour('dim');
-      context.fillText(nameOf(number) + (store.dead.has(number) ? ' †' : ''), LEFT - 8, py + 4);
-      context.globalAlpha = .5;
-    }
-  });
-  context.stroke();
-  context.globalAlpha = 1;
 }
 
 /** Whether a message is of a kind that is shown; what was lost always is. */
@@ -212,132 +174,11 @@ function drawMessages(context, crossing) {
     }
   }
   context.globalAlpha = Math.max(.12, Math.min(.85, 1500 / Math.max(1, (end - begin) / stride)));
-  byKind.forEach((list, kind) => strokeArrows(context, list, kindColour(events.kinds[kind]), heads, 1));
-  strokeArrows(context, lost, colour('bad'), heads, 1, [3, 3]);
+  byKind.forEach((list, kind) => { drawnCount += strokeArrows(context, scene(), list, kindColour(events.kinds[kind]), heads, 1); });
+  drawnCount += strokeArrows(context, scene(), lost, colour('bad'), heads, 1, [3, 3]);
   context.globalAlpha = 1;
-  strokeArrows(context, red, colour('bad'), true, 2.4);
+  drawnCount += strokeArrows(context, scene(), red, colour('bad'), true, 2.4);
   status(stride, crossing);
-}
-
-function strokeArrows(context, list, style, heads, width, dash = []) {
-  context.strokeStyle = context.fillStyle = style;
-  context.lineWidth = width;
-  context.setLineDash(dash);
-  context.beginPath();
-  let count = 0;
-  const tips = [];
-  for (const i of list) {
-    const from = laneOf.get(events.from[i]);
-    const to = laneOf.get(events.to[i]);
-    if (from === undefined || to === undefined) {
-      continue;
-    }
-    const x1 = x(events.sent[i]);
-    const y1 = y(from);
-    const open = events.state[i] === SENT;
-    const x2 = open ? x1 + 6 : x(events.end[i]);
-    const y2 = open ? y1 + Math.sign(to - from) * Math.min(6, rowHeight) : events.state[i] === LOST ? (y1 + y(to)) / 2 : y(to);
-    if (x2 < LEFT || x1 > size.w || Math.max(y1, y2) < TOP || Math.min(y1, y2) > size.h) {
-      continue;
-    }
-    context.moveTo(x1, y1);
-    context.lineTo(x2, y2);
-    drawnCount++;
-    if (heads && !open) {
-      tips.push([x1, y1, x2, y2, events.state[i]]);
-    }
-    if (++count % 500 === 0) {
-      context.stroke();
-      context.beginPath();
-    }
-  }
-  context.stroke();
-  context.setLineDash([]);
-  context.beginPath();
-  for (const [x1, y1, x2, y2, state] of tips) {
-    if (state === LOST) {
-      context.moveTo(x2 - 3, y2 - 3); context.lineTo(x2 + 3, y2 + 3); context.moveTo(x2 + 3, y2 - 3); context.lineTo(x2 - 3, y2 + 3);
-      continue;
-    }
-    const angle = Math.atan2(y2 - y1, x2 - x1);
-    context.moveTo(x2, y2);
-    context.lineTo(x2 - 7 * Math.cos(angle - .35), y2 - 7 * Math.sin(angle - .35));
-    context.lineTo(x2 - 7 * Math.cos(angle + .35), y2 - 7 * Math.sin(angle + .35));
-    context.lineTo(x2, y2);
-  }
-  context.fill();
-  if (tips.some(tip => tip[4] === LOST)) {
-    context.stroke();
-  }
-}
-
-function drawMarks(context) {
-  const colours = { published: 'warm', delivered: 'good', up: 'blue', down: 'bad' };
-  const r = Math.min(4, Math.max(1.5, rowHeight / 4));
-  const write = inRows(4);
-  for (const mark of events.marks) {
-    if (mark.timeNs < t0 || mark.timeNs > t1) {
-      continue;
-    }
-    const px = x(mark.timeNs);
-    if (mark.what === 'control') {
-      context.fillStyle = colour('warm');
-      context.globalAlpha = .7;
-      context.fillRect(px, TOP - 4, 1, size.h);
-      write(context, mark.text.slice(0, 24), px + 4, TOP + 6);
-      context.globalAlpha = 1;
-      continue;
-    }
-    const lane = laneOf.get(mark.peer);
-    if (lane !== undefined) {
-      context.fillStyle = context.strokeStyle = colour(colours[mark.what]);
-      context.beginPath();
-      if (mark.what === 'down') {
-        const py = y(lane);
-        context.moveTo(px - 1.6 * r, py - 1.6 * r); context.lineTo(px + 1.6 * r, py + 1.6 * r);
-        context.moveTo(px + 1.6 * r, py - 1.6 * r); context.lineTo(px - 1.6 * r, py + 1.6 * r);
-        context.lineWidth = 2;
-        context.stroke();
-        continue;
-      }
-      context.arc(px, y(lane), r, 0, 2 * Math.PI);
-      context.fill();
-    }
-  }
-}
-
-/** The way of the chosen message, and the time that the time line shows. */
-function drawChosen(context) {
-  context.strokeStyle = colour('text');
-  context.lineWidth = 2.4;
-  context.beginPath();
-  for (const { from, to, sentNs, atNs, unknown } of hops()) {
-    if (!unknown && laneOf.has(from) && laneOf.has(to) && atNs >= t0 && sentNs <= t1) {
-      context.moveTo(x(sentNs), y(laneOf.get(from)));
-      context.lineTo(x(atNs), y(laneOf.get(to)));
-    }
-  }
-  context.stroke();
-  if (store.past) {
-    context.fillStyle = colour('warm');
-    context.fillRect(x(store.timeNs) - 1, 0, 2, size.h);
-  }
-}
-
-function drawCut(context, crossing) {
-  context.strokeStyle = colour('violet');
-  context.lineWidth = 2.2;
-  context.beginPath();
-  let begun = false;
-  lanes.forEach((number, lane) => {
-    const time = crossing(number);
-    if (time === undefined) {
-      return;
-    }
-    context[begun ? 'lineTo' : 'moveTo'](x(time), y(lane));
-    begun = true;
-  });
-  context.stroke();
 }
 
 function verdict(crossing) {
@@ -427,6 +268,7 @@ canvas.addEventListener('pointerup', event => {
   }
   dragging = null;
 });
+canvas.addEventListener('pointercancel', () => { dragging = null; }); // The finger scrolls the page.
 canvas.addEventListener('pointerleave', () => { $('st-hover').hidden = true; });
 canvas.addEventListener('keydown', event => {
   const keys = {
@@ -542,8 +384,10 @@ function frame() {
     if (drawnNs !== store.timeNs && store.past) {
       dirty = true;
     }
-    if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused) && store.timeNs > 0) {
-      const width = t1 - t0;
+    const width = t1 - t0;
+    // For those who want less motion it does not glide: a page is turned.
+    const stays = calm.matches && !store.past && store.timeNs >= t1 && store.timeNs < t1 + width;
+    if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused) && store.timeNs > 0 && !stays) {
       t1 = store.past ? store.timeNs + .4 * width : store.timeNs;
       t0 = t1 - width;
       dirty = true;
