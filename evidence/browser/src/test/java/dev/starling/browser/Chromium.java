@@ -2,14 +2,18 @@ package dev.starling.browser;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.ConsoleMessage;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,10 +87,17 @@ final class Chromium implements AutoCloseable {
 
     /** A new page in a profile of its own. */
     Page page(int width, int height, ColorScheme scheme) {
-        BrowserContext context = browser.newContext(new Browser.NewContextOptions()
-                .setViewportSize(width, height)
-                .setColorScheme(scheme)
-                .setAcceptDownloads(true));
+        return page(
+                new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
+    }
+
+    /** One that is narrow and is touched. */
+    Page phone() {
+        return page(new Browser.NewContextOptions().setViewportSize(390, 844).setHasTouch(true));
+    }
+
+    private Page page(Browser.NewContextOptions options) {
+        BrowserContext context = browser.newContext(options.setAcceptDownloads(true));
         profiles.add(context);
         Page page = context.newPage();
         page.setDefaultTimeout(20_000);
@@ -124,6 +135,27 @@ final class Chromium implements AutoCloseable {
             PlaywrightAssertions.assertThat(page.locator(selector).first())
                     .containsText(text, new LocatorAssertions.ContainsTextOptions().setTimeout(20_000));
         }
+    }
+
+    /** A finger goes upwards from the middle of an element, and the page follows it. */
+    static void scrollsUnderAFinger(Page page, String selector) {
+        BoundingBox box = page.locator(selector).boundingBox();
+        Object before = page.evaluate("() => scrollY");
+        CDPSession session = page.context().newCDPSession(page);
+        for (int step = 0; step <= 6; step++) {
+            JsonObject point = new JsonObject();
+            point.addProperty("x", box.x + box.width / 2);
+            point.addProperty("y", box.y + box.height / 2 - 20 * step);
+            JsonArray points = new JsonArray();
+            if (step < 6) {
+                points.add(point);
+            }
+            JsonObject event = new JsonObject();
+            event.addProperty("type", step == 0 ? "touchStart" : step < 6 ? "touchMove" : "touchEnd");
+            event.add("touchPoints", points);
+            session.send("Input.dispatchTouchEvent", event);
+        }
+        page.waitForFunction("before => scrollY > before", before);
     }
 
     static void screenshot(Page page, String name) {

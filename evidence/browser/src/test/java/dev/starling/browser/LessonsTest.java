@@ -154,6 +154,7 @@ final class LessonsTest {
                 peers: 5
                 event:
                   - {at: 1s, do: kill 4, press: End <b>four</b>, say: Five are there., see: Four are left.}
+                  - {at: 1500ms, do: kill 4, expect: {ok: false}, press: Once more, say: Can it die twice?, see: It cannot.}
                   - {at: 2s, do: add, say: One more?}
                 checks: {peers: 5}
                 """;
@@ -169,6 +170,12 @@ final class LessonsTest {
             page.reload();
             Chromium.sees(page, "#caption-text", "Four are left.");
             assertThat(Axe.findings(page, "a lesson")).isEmpty();
+            goOn(page);
+            assertThat(act(page, "Once more"))
+                    .as("a step that has to be refused")
+                    .isEqualTo("It cannot.");
+            page.reload();
+            Chromium.sees(page, "#caption-text", "It cannot.");
             goOn(page);
             act(page, "add");
             heldAtTheEnd(page, 1);

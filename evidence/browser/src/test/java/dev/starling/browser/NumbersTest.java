@@ -94,15 +94,21 @@ final class NumbersTest {
                 snapshot();
             }
             charts();
-            assertThat(chromium.complaints()).isEmpty();
+            // Sockets that overload the machine: the card of a peer says that the testbed is busy, and asks again.
+            List<String> complaints = chromium.complaints();
+            List<String> busy = complaints.stream()
+                    .filter(each -> !simulated && each.matches(".* 503 .*/api/peer/.*"))
+                    .toList();
+            assertThat(complaints).isEqualTo(busy);
             System.out.printf(
-                    "%s, %s, %s peers: %d entries of the page are the API's, %d the terminal's as well%s%n",
+                    "%s, %s, %s peers: %d entries of the page are the API's, %d the terminal's as well%s%s%n",
                     world,
                     transport,
                     peers,
                     withApi,
                     withTerminal,
-                    snapshots ? "" : "; too many channels for a snapshot");
+                    snapshots ? "" : "; too many channels for a snapshot",
+                    busy.isEmpty() ? "" : "; too busy to tell of a peer: " + busy.size() + " times");
         }
     }
 

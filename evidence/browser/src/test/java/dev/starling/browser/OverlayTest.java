@@ -12,11 +12,14 @@ import dev.starling.testbed.overlay.OverlayKind;
 import dev.starling.testbed.overlay.OverlaySettings;
 import dev.starling.testbed.web.OverlayPage;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -113,6 +116,86 @@ final class OverlayTest {
         assertThat(hangsOver).as(name).isZero();
         assertThat(Axe.findings(page, name)).isEmpty();
         page.context().close();
+    }
+
+    private static void type(Page page, String line, String answer) {
+        page.fill("#line", line);
+        page.press("#line", "Enter");
+        Chromium.sees(page, "#toast", answer);
+    }
+
+    /** Goes to the beginning of the round before which that has happened. */
+    private static void visit(Page page, String happened) {
+        page.locator("#tl-marks path", new Page.LocatorOptions().setHasText(happened))
+                .first()
+                .dispatchEvent("click");
+    }
+
+    /** A time in the first round of Plumtree at which some have its message, and how many. */
+    private static final String HALFWAY = """
+            async () => {
+              const { rounds } = await (await import('/api.js')).get('/api/rounds');
+              const round = rounds.find(each => each.overlay === 'plumtree');
+              const times = round.walks[0].steps.map(step => step[0]);
+              const afterMs = (times[4] + times.find(time => time > times[4])) / 2;
+              return [(round.beganMs + afterMs) / 1000, times.filter(time => time <= afterMs).length].map(String);
+            }""";
+
+    @Test
+    void earlier_rounds_are_shown_as_they_were_and_are_one_file_that_plays_by_itself(@TempDir Path folder)
+            throws IOException {
+        Path file = folder.resolve("run.html");
+        try (Chromium chromium = Chromium.start()) {
+            Page page = chromium.page(1440, 900, ColorScheme.DARK);
+            try (Running running = new Running(OverlayKind.NAPSTER, 16)) {
+                page.navigate(running.page.url());
+                page.waitForSelector("#rounds td");
+                type(page, "kill server", "killed the server");
+                type(page, "overlay plumtree", "begin anew");
+                visit(page, "begin anew");
+                Chromium.sees(page, "#now", ": 0 have it");
+                page.click("#hall");
+                page.waitForDownload(() -> page.click("#save-page")).saveAs(file);
+                page.click("#dialog-hall [data-close]");
+
+                List<?> halfway = (List<?>) page.evaluate(HALFWAY);
+                Page phone = chromium.phone();
+                phone.navigate(running.page.url() + "&time=" + halfway.getFirst());
+                phone.waitForSelector("body.past");
+                Chromium.sees(phone, "#now", ": " + halfway.getLast() + " have it");
+                Chromium.screenshot(phone, "overlay-past-narrow");
+                Chromium.scrollsUnderAFinger(phone, "#ring");
+                phone.context().close();
+
+                visit(page, "killed the server");
+                Chromium.sees(page, "#legend", "knows nobody to ask");
+                assertThat(page.url()).contains("#time=");
+                type(page, "kill 15", "killed peer 15");
+                Chromium.sees(page, "#tl-time", "now");
+                Chromium.sees(page, "#legend", "dead");
+                assertThat(page.evaluate("async () => (await import('/overlay-shown.js')).now.known.get(15)"))
+                        .as("the last one is dead where it was, and not on the first")
+                        .isEqualTo(15.0 / 16);
+                assertThat(chromium.complaints()).isEmpty();
+            }
+            Page alone = chromium.page(1440, 900, ColorScheme.LIGHT);
+            alone.navigate(file.toUri().toString());
+            Chromium.sees(alone, "#connection", "a saved run");
+            Chromium.sees(alone, "#now", ": 15 have it");
+            visit(alone, "round 1");
+            Chromium.sees(alone, "#legend", "logged in at the server");
+            Chromium.sees(alone, "#now", "0 of 10 found so far");
+            Chromium.screenshot(alone, "overlay-saved");
+            assertThat(Axe.findings(alone, "a saved overlay")).isEmpty();
+            alone.selectOption("#tl-speed", "10");
+            alone.click("#tl-play");
+            Chromium.sees(alone, "#tl-time", "now");
+            Chromium.sees(alone, "#title", "plumtree");
+
+            Chromium.sees(page, "#connection", "the testbed has ended");
+            assertThat(page.locator("[data-line]:enabled").count()).isZero();
+            assertThat(chromium.complaints()).allMatch(complaint -> complaint.contains("net::ERR_"));
+        }
     }
 
     @Test

@@ -40,6 +40,7 @@ final class Testbed implements AutoCloseable, Runs {
     private final CompletableFuture<PageServer> opened = new CompletableFuture<>();
     private final Function<LiveTestbed, SnapshotSource> snapshots;
     private final List<Moment> controls = new ArrayList<>();
+    private final int observationsMax;
     private final Thread thread;
     private volatile boolean ended;
     private volatile RunPlan current;
@@ -48,7 +49,8 @@ final class Testbed implements AutoCloseable, Runs {
     private volatile Scenario scenario;
     private volatile ScenarioWatch watch;
 
-    private Testbed(RunPlan first, Function<LiveTestbed, SnapshotSource> snapshots) {
+    private Testbed(RunPlan first, Function<LiveTestbed, SnapshotSource> snapshots, int observationsMax) {
+        this.observationsMax = observationsMax;
         this.snapshots = snapshots;
         next.set(first);
         current = first;
@@ -62,7 +64,11 @@ final class Testbed implements AutoCloseable, Runs {
     }
 
     static Testbed of(RunPlan file, Function<LiveTestbed, SnapshotSource> snapshots) {
-        Testbed testbed = new Testbed(file, snapshots);
+        return of(file, snapshots, OBSERVATIONS_MAX);
+    }
+
+    static Testbed of(RunPlan file, Function<LiveTestbed, SnapshotSource> snapshots, int observationsMax) {
+        Testbed testbed = new Testbed(file, snapshots, observationsMax);
         testbed.opened.join();
         return testbed;
     }
@@ -90,7 +96,7 @@ final class Testbed implements AutoCloseable, Runs {
     }
 
     private void run(RunPlan file) throws IOException {
-        ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
+        ObservationLog log = new ObservationLog(observationsMax);
         Scenario played = nextScenario.getAndSet(null);
         scenario = played;
         watch = played == null ? null : new ScenarioWatch(played, log);
