@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** {@code starling testbed snapshot} and {@code trace}: ask a testbed that another process runs, through its page. */
 final class TestbedRemote {
+    private static final int INDENTS_MAX = 40;
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Console console;
@@ -117,7 +118,7 @@ final class TestbedRemote {
                         "%10.3f ms %10.3f ms  %s%s @%d",
                         (span.path("startNs").asLong(0) - beginNs) / 1e6,
                         span.path("durationNs").asDouble(0) / 1e6,
-                        "  ".repeat(Math.min(depth, 40)),
+                        indent(depth),
                         span.path("name").asString(""),
                         span.path("peer").asInt(0)));
         for (JsonNode each : all) {
@@ -126,6 +127,11 @@ final class TestbedRemote {
                 tree(each, all, beginNs, depth + 1);
             }
         }
+    }
+
+    /** Where lines would get too long, the depth is said. */
+    private static String indent(int depth) {
+        return "  ".repeat(Math.min(depth, INDENTS_MAX)) + (depth > INDENTS_MAX ? "[" + depth + " deep] " : "");
     }
 
     private void tell(String event, JsonNode node, String text) {

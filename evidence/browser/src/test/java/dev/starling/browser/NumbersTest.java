@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.MainJob;
 import java.io.IOException;
@@ -32,13 +33,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class NumbersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String PUBLISH = "publish 1 how many are we";
+    private static final String BUSY = "the testbed is busy; try again";
     private static final Pattern ROW = Pattern.compile(" *(\\d+)  (\\S+ .* \\d+)");
     private static final Pattern SUMMARY = Pattern.compile(
             "(\\w+ world), (\\w+): (\\d+ peers), (\\d+) links.*; pings (\\d+ of \\d+) answered, median ([\\d.]+) ms;"
                     + " (\\d+) published, (\\d+) delivered.*");
     private static final Pattern SNAPSHOT = Pattern.compile(
             "snapshot \\S+: (\\d+)(?: of \\d+)? processes, \\d+ channels, (\\d+) messages in them, ([\\d.]+) ms.*");
-    private static final Pattern SPAN = Pattern.compile(" *[\\d.]+ ms +([\\d.]+) ms  ( *)\\S.* @-?\\d+");
+    private static final Pattern SPAN =
+            Pattern.compile(" *[\\d.]+ ms +([\\d.]+) ms  ( *)(?:\\[(\\d+) deep] )?\\S.* @-?\\d+");
 
     private Page page;
     private Terminal terminal;
@@ -170,7 +173,8 @@ final class NumbersTest {
                     .map(line -> read(SPAN, line))
                     .toList();
             int deepest = spans.stream()
-                    .mapToInt(span -> span.group(2).length() / 2)
+                    .mapToInt(span ->
+                            span.group(3) == null ? span.group(2).length() / 2 : Integer.parseInt(span.group(3)))
                     .max()
                     .orElseThrow();
             return Map.of(
@@ -222,7 +226,15 @@ final class NumbersTest {
         Map<String, String> shown = new TreeMap<>();
         Map<String, String> said = new TreeMap<>();
         soon(() -> {
-            Map<String, String> told = numbers("api", view);
+            Map<String, String> told;
+            try {
+                told = numbers("api", view);
+            } catch (PlaywrightException e) {
+                if (!String.valueOf(e.getMessage()).contains(BUSY)) {
+                    throw e;
+                }
+                return List.of(BUSY);
+            }
             shown.clear();
             shown.putAll(numbers("page", view));
             List<String> differences = Stream.concat(told.keySet().stream(), shown.keySet().stream())
