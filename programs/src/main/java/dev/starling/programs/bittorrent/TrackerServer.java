@@ -20,7 +20,9 @@ import dev.starling.tables.RateTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** A small tracker: tells the peers of swarms of each other, by HTTP and by datagrams at the same port. */
@@ -102,6 +104,16 @@ public final class TrackerServer implements AutoCloseable {
         return table.announce(asked, from.ip(), nowNs, random);
     }
 
+    /** What somebody is told who leaves them. */
+    private byte[] sizes(List<Bytes> swarms, Endpoint from) {
+        Map<Bytes, Announce.Answer> told = new LinkedHashMap<>();
+        for (Bytes swarm : swarms) {
+            Bytes nobody = Bytes.wrap(new byte[swarm.length()]);
+            told.put(swarm, announce(new Announce(swarm, nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from));
+        }
+        return HttpTracker.sizes(told);
+    }
+
     /** One question by HTTP. */
     private final class Asked implements ByteLink.Talk {
         @Override
@@ -118,15 +130,17 @@ public final class TrackerServer implements AutoCloseable {
             String[] line = head.substring(0, head.indexOf("\r\n")).split(" ", 3);
             int question = line.length < 2 ? -1 : line[1].indexOf('?');
             Endpoint from = link.link().remoteAddress().endpoint().orElseThrow();
-            if (!line[0].equals("GET")
-                    || question < 0
-                    || !line[1].substring(0, question).endsWith("/announce")) {
+            String path = question < 0 ? "" : line[1].substring(0, question);
+            if (!line[0].equals("GET") || !(path.endsWith("/announce") || path.endsWith("/scrape"))) {
                 answer(link, "404 Not Found", "a tracker: ask /announce\n".getBytes(StandardCharsets.US_ASCII));
                 return;
             }
             byte[] answer;
             try {
-                answer = HttpTracker.encode(announce(HttpTracker.asked(line[1].substring(question + 1)), from));
+                String query = line[1].substring(question + 1);
+                answer = path.endsWith("/scrape")
+                        ? sizes(HttpTracker.scraped(query), from)
+                        : HttpTracker.encode(announce(HttpTracker.asked(query), from));
             } catch (IllegalArgumentException e) {
                 answer = HttpTracker.refusal(String.valueOf(e.getMessage()));
             }

@@ -8,16 +8,19 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The questions and answers of trackers that are asked by HTTP. */
 public final class HttpTracker {
     private static final int VALUES_MAX = 20_000;
     private static final int PEERS_MAX = 1_000;
+    private static final int SCRAPED_MAX = 100;
     private static final int SOON_SECONDS = 120;
     private static final String PLAIN = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
 
@@ -165,6 +168,42 @@ public final class HttpTracker {
                 "incomplete", Bencode.number(answer.leeches()),
                 "peers", Bencode.bytes(PackedPeers.pack(answer.peers(), true)),
                 "peers6", Bencode.bytes(PackedPeers.pack(answer.peers(), false))));
+    }
+
+    /**
+     * The swarms that somebody wants to know the size of (BEP 48).
+     *
+     * @throws IllegalArgumentException where none is named
+     */
+    public static List<Bytes> scraped(String query) {
+        List<Bytes> hashes = Stream.of(query.split("&", SCRAPED_MAX + 1))
+                .filter(part -> part.startsWith("info_hash="))
+                .map(part -> decoded(part.substring(part.indexOf('=') + 1)))
+                .filter(hash -> hash.length() == 20)
+                .distinct()
+                .toList();
+        if (hashes.isEmpty()) {
+            throw new IllegalArgumentException("name an info_hash of 20 bytes");
+        }
+        return hashes;
+    }
+
+    /** How many take part in each; how many have fetched everything is not counted. */
+    public static byte[] sizes(Map<Bytes, Announce.Answer> swarms) {
+        ByteArrayOutputStream files = new ByteArrayOutputStream();
+        files.write('d');
+        // The keys are no texts.
+        swarms.entrySet().stream()
+                .sorted(Comparator.comparing(swarm -> swarm.getKey().hex()))
+                .forEach(swarm -> {
+                    files.writeBytes(Bencode.bytes(swarm.getKey()));
+                    files.writeBytes(Bencode.table(Map.of(
+                            "complete", Bencode.number(swarm.getValue().seeds()),
+                            "downloaded", Bencode.number(0),
+                            "incomplete", Bencode.number(swarm.getValue().leeches()))));
+                });
+        files.write('e');
+        return Bencode.table(Map.of("files", files.toByteArray()));
     }
 
     /** A refusal. */

@@ -55,17 +55,21 @@ public final class TrackerTable {
             swarm.put(asked.peerId(), new Peer(new Endpoint(from, asked.port()), asked.left() == 0), nowNs + KEPT_NS);
         }
         List<Endpoint> others = new ArrayList<>();
+        List<Endpoint> alike = new ArrayList<>();
         int[] complete = {0};
         swarm.forEach(nowNs, (id, peer) -> {
             complete[0] += peer.complete() ? 1 : 0;
-            // Those who have everything have nothing for each other.
-            if (!id.equals(asked.peerId()) && !(asked.left() == 0 && peer.complete())) {
-                others.add(peer.at());
+            if (!id.equals(asked.peerId())) {
+                (asked.left() == 0 && peer.complete() ? alike : others).add(peer.at());
             }
         });
+        // Those who have everything have nothing for each other, but aria2 says of a magnet link, too, that nothing is
+        // left.
+        int first = others.size();
+        others.addAll(alike);
         int count = asked.event() == Announce.Event.STOPPED ? 0 : Math.min(asked.wanted(), others.size());
         for (int i = 0; i < count; i++) {
-            int j = i + random.nextInt(others.size() - i);
+            int j = i + random.nextInt((i < first ? first : others.size()) - i);
             Endpoint one = others.get(i);
             others.set(i, others.get(j));
             others.set(j, one);

@@ -15,6 +15,7 @@ import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -313,5 +314,26 @@ class TrackerTest {
         assertThat(HttpTracker.answer(old).peers()).containsExactly(PEER);
         assertThatThrownBy(() -> HttpTracker.answer(HttpTracker.refusal("not here")))
                 .hasMessage("it refuses: not here");
+    }
+
+    /** aria2 does so with a magnet link. */
+    @Test
+    void who_says_that_nothing_is_left_hears_of_seeds_too_after_all_others() {
+        TrackerTable table = new TrackerTable(10, 10);
+        table.announce(announce(1, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+        table.announce(announce(2, 9, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+
+        assertThat(table.announce(announce(3, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random)
+                        .peers())
+                .containsExactly(new Endpoint(PEER.ip(), 6002), new Endpoint(PEER.ip(), 6001));
+    }
+
+    @Test
+    void the_size_of_a_swarm_is_told_by_http() {
+        Bytes swarm = HttpTracker.scraped("key=1&info_hash=" + "%61".repeat(20)).getFirst();
+
+        assertThat(HttpTracker.sizes(Map.of(swarm, new Announce.Answer(900, 2, 3, List.of()))))
+                .asString()
+                .isEqualTo("d5:filesd20:" + "a".repeat(20) + "d8:completei2e10:downloadedi0e10:incompletei3eeee");
     }
 }
