@@ -208,6 +208,11 @@ public final class LiveNapsterCommand extends CliCommand {
         }
 
         @Override
+        public void notTaken(String why) {
+            results.note(TerminalText.inline(why));
+        }
+
+        @Override
         public void alone(String why) {
             results.note("the server " + server + " is not there: " + why + "; it is tried again and again");
         }

@@ -1,6 +1,7 @@
 package dev.starling.programs.napster;
 
 import dev.starling.core.Endpoint;
+import dev.starling.napster.NapsterClient;
 import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
@@ -15,11 +16,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Somebody at a Napster server: shares a folder, searches, gets files that can be fetched, and comes back when the server does. */
 public final class NapsterMember implements AutoCloseable {
     private static final Duration AGAIN = Duration.ofSeconds(5);
+
+    /** Offers get no answer. A question behind them does, and says that they were read: the speed of our own line. */
+    private static final int LINK = 600;
+
+    private static final int LINK_TOLD = 601;
 
     /** What it tells; on any thread. */
     public interface Watch {
@@ -28,8 +37,11 @@ public final class NapsterMember implements AutoCloseable {
         /** The latest search is over. */
         void searched();
 
-        /** The server has let it in, and knows of so many of its files. */
+        /** The server has let it in, and has taken so many of its files: whoever searches from now on finds them. */
         void joined(int files);
+
+        /** Before that, where the server has not taken all files, or does not say; for people. */
+        default void notTaken(String why) {}
 
         /** The server is not there; told once until it is. */
         void alone(String why);
@@ -45,6 +57,16 @@ public final class NapsterMember implements AutoCloseable {
     private volatile boolean over;
     private volatile boolean told;
     private volatile boolean joined;
+    /** While the server reads the offers. */
+    private final AtomicReference<@Nullable Offers> offers = new AtomicReference<>();
+
+    /** What the server says against the files of one login. */
+    private static final class Offers {
+        final AtomicInteger refused = new AtomicInteger();
+        volatile String why = "";
+    }
+
+    private volatile boolean taken;
 
     /**
      * One that has not logged in.
@@ -80,7 +102,7 @@ public final class NapsterMember implements AutoCloseable {
     }
 
     public boolean isLoggedIn() {
-        return peer.isLoggedIn();
+        return taken && peer.isLoggedIn();
     }
 
     public void search(String words) {
@@ -121,11 +143,49 @@ public final class NapsterMember implements AutoCloseable {
         public void loggedIn(NapsterPeer who) {
             told = false;
             joined = true;
-            watch.joined(files);
+            Offers these = new Offers();
+            offers.set(these);
+            if (files == 0) {
+                taken(these, true);
+                return;
+            }
+            who.say(new NapsterMessage.Other(LINK, who.nick()));
+            world.spawn("waits for the server", () -> {
+                world.sleep(NapsterClient.TIMEOUT);
+                taken(these, false);
+            });
+        }
+
+        @Override
+        public void heard(NapsterPeer who, NapsterMessage message) {
+            Offers these = offers.get();
+            if (these != null && message instanceof NapsterMessage.Refused refusal) {
+                these.refused.incrementAndGet();
+                these.why = NapsterCodec.readable(refusal.text());
+            } else if (these != null && message instanceof NapsterMessage.Other other && other.type() == LINK_TOLD) {
+                taken(these, true);
+            }
+        }
+
+        private void taken(Offers these, boolean answered) {
+            if (over || !offers.compareAndSet(these, null)) {
+                return;
+            }
+            int refused = answered ? Math.min(files, these.refused.get()) : 0;
+            if (!answered) {
+                watch.notTaken("the server has not said within " + NapsterClient.TIMEOUT.toSeconds()
+                        + " s whether it has taken the files");
+            } else if (refused > 0) {
+                watch.notTaken("the server has refused " + refused + " of " + files + " files: " + these.why);
+            }
+            taken = true;
+            watch.joined(files - refused);
         }
 
         @Override
         public void alone(NapsterPeer who, String why) {
+            taken = false;
+            offers.set(null);
             if (over) {
                 return;
             }

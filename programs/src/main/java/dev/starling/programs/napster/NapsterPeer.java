@@ -40,6 +40,9 @@ public final class NapsterPeer implements AutoCloseable {
         /** The server has let it in. */
         default void loggedIn(NapsterPeer peer) {}
 
+        /** Something that the server has said, before anything is made of it. */
+        default void heard(NapsterPeer peer, NapsterMessage message) {}
+
         /** The server is gone, or was not there. */
         default void alone(NapsterPeer peer, String why) {}
 
@@ -171,6 +174,7 @@ public final class NapsterPeer implements AutoCloseable {
     }
 
     private void received(NapsterMessage message) {
+        watch.heard(this, message);
         if (!(message instanceof NapsterMessage.Other other && calls.asked(other))) {
             run.give(new OverlayInput.Received<>(SERVER, message));
         }
@@ -200,7 +204,7 @@ public final class NapsterPeer implements AutoCloseable {
         }
     }
 
-    private void say(NapsterMessage message) {
+    void say(NapsterMessage message) {
         ByteLink to = up.get();
         if (to != null) {
             NapsterCodec.answer(message).ifPresent(bytes -> {
@@ -213,7 +217,8 @@ public final class NapsterPeer implements AutoCloseable {
     private void told(NapsterEvent event) {
         switch (event) {
             case NapsterEvent.LoggedIn e -> {
-                tunes.forEach(tune -> run.give(new OverlayInput.Command<>(new NapsterCommand.Offer(tune))));
+                // At once, so that what is said from now on comes behind them.
+                tunes.forEach(tune -> say(new NapsterMessage.Share(tune)));
                 loggedIn.set(true);
                 watch.loggedIn(this);
             }

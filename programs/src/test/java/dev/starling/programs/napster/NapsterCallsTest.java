@@ -11,6 +11,7 @@ import dev.starling.programs.ByteLink;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FoundFile;
 import dev.starling.programs.transfer.MemoryShare;
 import dev.starling.programs.transfer.SharedFiles;
 import dev.starling.sim.SimulatedWorld;
@@ -132,5 +133,44 @@ class NapsterCallsTest {
         FileFetch fetch = fetch(seeker, "anna", new MemoryShare("copy", BYTES));
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(10)))
                 .hasMessageContaining("neither anna nor this machine can be connected to");
+    }
+
+    /** Its line is slow, and that of who searches is not. */
+    @Test
+    void who_searches_as_soon_as_another_has_joined_finds_his_files() {
+        NapsterPeer seeker = peer("berta", false, List.of());
+        world.run(Duration.ofSeconds(2));
+        world.bandwidth(2_000, 1 << 20);
+        List<Integer> joined = new ArrayList<>();
+        NapsterMember anna = new NapsterMember(
+                world,
+                new NapsterPeer.Self("anna", Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), false, true),
+                hub.address(),
+                Optional.of(shared),
+                unsaid -> {},
+                new SplittableRandom(3),
+                new NapsterMember.Watch() {
+                    @Override
+                    public void joined(int files) {
+                        joined.add(files);
+                        seeker.search("moonlight");
+                    }
+
+                    @Override
+                    public void found(FoundFile file) {}
+
+                    @Override
+                    public void searched() {}
+
+                    @Override
+                    public void alone(String why) {}
+
+                    @Override
+                    public void refused(String why) {}
+                });
+        anna.join();
+        world.run(Duration.ofSeconds(20));
+        assertThat(joined).containsExactly(1);
+        assertThat(results).hasSize(1);
     }
 }
