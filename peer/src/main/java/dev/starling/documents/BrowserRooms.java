@@ -174,7 +174,7 @@ public final class BrowserRooms implements AutoCloseable {
             }
             OpenDocument document;
             try {
-                document = opening.apply(key.room, key.password).orElse(null);
+                document = open(key, browser != null).orElse(null);
             } catch (PeerException over) {
                 refuse(browser, TRY_LATER, "this peer opens no room now: " + over.getMessage(), RoomRefusal.FORBIDDEN);
                 return null;
@@ -184,11 +184,39 @@ public final class BrowserRooms implements AutoCloseable {
                 return null;
             }
             present = new Held(document, browser == null ? writtenInKept : written);
+            if (browser != null && !hasMemory(present)) {
+                leave(present);
+                refuse(
+                        browser,
+                        TRY_LATER,
+                        "the rooms of this peer take all the memory that they may",
+                        RoomRefusal.TOO_MANY);
+                return null;
+            }
             rooms.put(key, present);
             document.presence(options.limits()).give(new RoomInput.Doors(doors));
         }
         present.browsers++;
         return present;
+    }
+
+    private Optional<OpenDocument> open(Key key, boolean forBrowser) {
+        return forBrowser
+                ? ScopedValue.where(Documents.GUEST_BYTES_MAX, options.keptBytesMax())
+                        .call(() -> opening.apply(key.room, key.password))
+                : opening.apply(key.room, key.password);
+    }
+
+    /** What a store had of a room counts as if it was written now. */
+    private boolean hasMemory(Held room) {
+        room.written = room.document.loadedForBrowsers();
+        written.addAndGet(room.written);
+        while (room.written > 0 && written.get() > options.weightMax()) {
+            if (!makeWay()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean makeWay() {
@@ -204,10 +232,7 @@ public final class BrowserRooms implements AutoCloseable {
         if (room != null) {
             host.count("rooms-left");
             room.document.close();
-            // A store holds on to what it has kept.
-            if (host.store().isEmpty()) {
-                room.account.addAndGet(-room.document.with(closed -> room.written));
-            }
+            room.account.addAndGet(-room.document.with(closed -> room.written));
         }
     }
 

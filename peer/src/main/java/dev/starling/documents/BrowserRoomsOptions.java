@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrowserRoomsOptions {
     private static final int ROOMS_MAX = 200;
     private static final long WEIGHT_MAX = 512L << 20;
+    private static final long KEPT_BYTES_MAX = 512L << 20;
     private static final Duration IDLE = Duration.ofHours(24);
 
     private @Nullable BiFunction<String, String, Optional<OpenDocument>> opening;
@@ -17,6 +18,7 @@ public final class BrowserRoomsOptions {
     private int roomsMax = ROOMS_MAX;
     private Duration idle = IDLE;
     private long weightMax = WEIGHT_MAX;
+    private long keptBytesMax = KEPT_BYTES_MAX;
 
     BrowserRoomsOptions() {}
 
@@ -57,6 +59,23 @@ public final class BrowserRoomsOptions {
     public BrowserRoomsOptions weightMax(long value) {
         weightMax = value;
         return this;
+    }
+
+    /**
+     * How much of a store those rooms take together that only browsers have opened, in bytes; 512 MiB unless set, and 128 KiB at least for
+     * each. Where that is used up, rooms that nobody has opened for 30 days are removed; without such, no more is kept. Both is said ({@link
+     * Documents#onProblem}).
+     */
+    public BrowserRoomsOptions keptBytesMax(long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("rooms take 0 bytes of a store or more, not " + value);
+        }
+        keptBytesMax = value;
+        return this;
+    }
+
+    long keptBytesMax() {
+        return keptBytesMax;
     }
 
     long weightMax() {

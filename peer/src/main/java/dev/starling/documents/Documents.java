@@ -11,9 +11,13 @@ import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The documents that a peer has open. Safe to use from any thread. */
@@ -21,13 +25,31 @@ public final class Documents {
     /** Two who have one open tell each other what the other lacks. */
     static final String PROTOCOL = "/starling/documents/1.0.0";
 
+    /** While a room is opened for a browser: how much of the store all such rooms may take. */
+    static final ScopedValue<Long> GUEST_BYTES_MAX = ScopedValue.newInstance();
+
     /** The peer's, which each call of {@link #on} finds again. */
     private static final class Open implements HostProtocol {
         final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
+        final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
         final Chance chance;
+        final Optional<Shelves> shelves;
 
-        Open(Chance chance) {
-            this.chance = chance;
+        Open(ProtocolHost host) {
+            chance = Chance.of(host);
+            shelves = host.store()
+                    .map(store -> new Shelves(store, host.home()::epochMs, () -> {
+                        host.count("documents-forsaken");
+                        say("a room that no browser has opened for " + Shelves.FORSAKEN.toDays()
+                                + " days is removed from the store, to make way for another");
+                    }));
+        }
+
+        void say(String problem) {
+            if (listeners.isEmpty()) {
+                System.getLogger(Documents.class.getName()).log(System.Logger.Level.WARNING, problem);
+            }
+            listeners.forEach(listener -> listener.accept(problem));
         }
 
         @Override
@@ -52,7 +74,7 @@ public final class Documents {
         if (present.isPresent()) {
             return new Documents(peer, host, present.get());
         }
-        Open made = new Open(Chance.of(host));
+        Open made = new Open(host);
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
         peer.handle(GlimpseStreams.PROTOCOL, documents::answerGlimpses);
@@ -80,12 +102,35 @@ public final class Documents {
     public OpenDocument open(String name, String secret) {
         Room room = Room.of(name, secret);
         Gossip gossip = Gossip.on(peer);
+        OptionalLong guest = GUEST_BYTES_MAX.isBound() ? OptionalLong.of(GUEST_BYTES_MAX.get()) : OptionalLong.empty();
         return open.documents.compute(
                 room.id(),
-                (id, present) -> (present != null
-                                ? present
-                                : new OpenDocument(peer, host, gossip, open.chance, room, one -> release(id, one)))
-                        .held());
+                (id, present) -> (present != null ? present : made(room, gossip, guest)).held(guest.isPresent()));
+    }
+
+    private OpenDocument made(Room room, Gossip gossip, OptionalLong guest) {
+        Troubles troubles = new Troubles(room.name(), host::count, open::say);
+        return new OpenDocument(
+                peer,
+                gossip,
+                open.chance,
+                room,
+                troubles,
+                document -> open.shelves
+                        .map(shelves -> new Kept(shelves, room, guest, document, troubles))
+                        .orElse(null),
+                one -> release(room.id(), one));
+    }
+
+    /**
+     * Told in sentences for people when changes of a document do not get to the disk or to others: once for each document and reason. Where
+     * nobody listens they go to {@link System#getLogger} as warnings.
+     *
+     * @param listener on any thread, while the document waits: it does not block, and uses no document
+     */
+    public Documents onProblem(Consumer<? super String> listener) {
+        open.listeners.add(listener);
+        return this;
     }
 
     /** Whether nobody has it open any more. */

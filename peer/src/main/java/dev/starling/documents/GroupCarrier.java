@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document's changes as messages of a group of the Stream Relay Protocol. Caches bring them to who was away for hours; for what is older, or
@@ -41,7 +42,13 @@ final class GroupCarrier {
 
     private static final Duration ANSWER_LIVES = Duration.ofMinutes(2);
     private static final long ASK_NS = 30_000_000_000L;
-    private static final long PUBLISHED_ANSWER_NS = 5_000_000_000L;
+    /** Everybody gets a published answer, so the whole group has one in so long; whoever it has not served asks again. */
+    private static final long PUBLISHED_ANSWER_NS = 2_000_000_000L;
+    /** It leaves within so long, unless another comes first. */
+    private static final long TURN_NS = 3_000_000_000L;
+    /** Each moment of that time is likelier than those before, by e to this in all: among a thousand, one is well ahead. */
+    private static final double TURN_STEEPNESS = 7;
+
     private static final int EVENT_CHARS = 16;
 
     private final OpenDocument document;
@@ -49,6 +56,7 @@ final class GroupCarrier {
     private final ProtocolHost host;
     private final Room room;
     private final RandomGenerator random;
+    private final Troubles troubles;
     private final String event;
     private final Bytes eventHash;
     /** All that follows belongs to its handler. */
@@ -60,12 +68,22 @@ final class GroupCarrier {
     private boolean answered;
     private long nowNs;
     private long askNs;
-    private long publishNs;
+    /** When an answer was published last, by anybody. */
+    private long publishedNs = -ASK_NS;
+    /** The state vector of whom we will publish an answer to. */
+    private byte @Nullable [] owed;
 
     /** Guards itself. */
     private final List<byte[]> gathered = new ArrayList<>();
 
-    GroupCarrier(OpenDocument document, Cluster group, ProtocolHost host, Room room, RandomGenerator random) {
+    GroupCarrier(
+            OpenDocument document,
+            Cluster group,
+            ProtocolHost host,
+            Room room,
+            RandomGenerator random,
+            Troubles troubles) {
+        this.troubles = troubles;
         this.document = document;
         this.group = group;
         this.host = host;
@@ -91,10 +109,11 @@ final class GroupCarrier {
         } catch (MalformedUpdate wrong) {
             host.count("documents-malformed");
         } catch (PeerException notNow) {
-            host.count(
-                    notNow.code() == PeerException.Code.TOO_LARGE
-                            ? "documents-too-long-for-group"
-                            : "documents-not-compared");
+            if (notNow.code() == PeerException.Code.TOO_LARGE) {
+                troubles.tell(Troubles.Kind.TOO_LONG_FOR_GROUP);
+            } else {
+                host.count("documents-not-compared");
+            }
         }
     }
 
@@ -106,10 +125,13 @@ final class GroupCarrier {
                 return;
             }
         }
+        after(GATHER.toNanos(), this::publishGathered);
+    }
+
+    private void after(long delayNs, Runnable task) {
         host.home()
-                .execute(() -> host.home()
-                        .timer(() -> tasks.put(this::publishGathered))
-                        .at(host.home().nowNs() + GATHER.toNanos()));
+                .execute(() ->
+                        host.home().timer(() -> tasks.put(task)).at(host.home().nowNs() + delayNs));
     }
 
     private void publishGathered() {
@@ -164,7 +186,12 @@ final class GroupCarrier {
         int kind = in.u8();
         byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
         if (kind == UPDATE || kind == ANSWER) {
-            answered |= kind == ANSWER;
+            if (kind == ANSWER && from.isPresent()) {
+                answered = true;
+            } else if (kind == ANSWER) {
+                publishedNs = nowNs;
+                owed = null;
+            }
             if (content.length > 0) {
                 document.took(content);
             }
@@ -182,9 +209,34 @@ final class GroupCarrier {
         }
         if (lacking.length <= DIRECT_BYTES_MAX) {
             group.stream(member, event, sealed(ANSWER, lacking));
-        } else if (nowNs >= publishNs) {
-            publishNs = nowNs + PUBLISHED_ANSWER_NS;
+            return;
+        }
+        // Deletions are the same for all who ask, and mostly known to them.
+        byte[] written = Updates.withoutDeletions(lacking);
+        boolean brief = written.length <= DIRECT_BYTES_MAX;
+        if (brief) {
+            group.stream(member, event, sealed(ANSWER, written));
+        }
+        if (owed == null && nowNs - publishedNs >= (brief ? ASK_NS : PUBLISHED_ANSWER_NS)) {
+            owed = vector;
+            double share = StrictMath.log1p(random.nextDouble() * StrictMath.expm1(TURN_STEEPNESS)) / TURN_STEEPNESS;
+            long before = publishedNs;
+            after((long) (share * TURN_NS), () -> {
+                if (publishedNs == before) {
+                    publishOwed();
+                }
+            });
+        }
+    }
+
+    private void publishOwed() {
+        byte[] vector = owed;
+        owed = null;
+        if (vector != null) {
+            publishedNs = nowNs;
+            byte[] lacking = document.with(open -> open.difference(vector));
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(ANSWER, lacking));
+            host.count("documents-answers-published");
         }
     }
 

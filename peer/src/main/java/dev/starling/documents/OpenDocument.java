@@ -59,7 +59,6 @@ public final class OpenDocument implements AutoCloseable {
     private static final long FETCH_NS = 16 * LOOK_NS;
 
     private static final int CLIENT_BITS = 32;
-    private static final int SHELF_CHARS = 28;
     private static final byte UPDATE = 0;
     private static final byte NEWS = 1;
     private static final byte PRESENCE = 2;
@@ -82,6 +81,8 @@ public final class OpenDocument implements AutoCloseable {
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
     private final @Nullable Kept kept;
+    private final Troubles troubles;
+    private final long loaded;
 
     /** Guards the document and what follows. */
     private final Object lock = new Object();
@@ -109,20 +110,30 @@ public final class OpenDocument implements AutoCloseable {
     private @Nullable Presence presence;
     private final GlimpseStreams glimpses;
 
-    /** @param closed calls {@link #released} while nobody opens it, and says whether that was the last one */
+    /**
+     * @param keeping reads what a store has into the document; null without one
+     * @param closed calls {@link #released} while nobody opens it, and says whether that was the last one
+     */
     OpenDocument(
-            Peer peer, ProtocolHost host, Gossip gossip, Chance random, Room room, Predicate<OpenDocument> closed) {
+            Peer peer,
+            Gossip gossip,
+            Chance random,
+            Room room,
+            Troubles troubles,
+            Function<Document, @Nullable Kept> keeping,
+            Predicate<OpenDocument> closed) {
+        this.troubles = troubles;
         this.peer = peer;
-        this.host = host;
+        host = ProtocolHost.of(peer);
         this.room = room;
         this.closed = closed;
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
         glimpses = new GlimpseStreams(peer, host, room, random, this::give);
         untold = new Untold(random);
-        kept = host.store().isEmpty()
-                ? null
-                : new Kept(host.shelf("doc-" + room.id().hex().substring(0, SHELF_CHARS)), document, host::count);
+        long empty = document.weight();
+        kept = keeping.apply(document);
+        loaded = document.weight() - empty;
         document.onUpdate(this::changed);
         changes = host.inbox(
                 "changes of " + room.name(),
@@ -186,7 +197,7 @@ public final class OpenDocument implements AutoCloseable {
     /**
      * Waits until all edits so far are on disk, where they outlast a crash. They get there without this, a moment later.
      *
-     * @return false for a peer without a store, a document that is too long for it, or a disk that does not take it in time
+     * @return false for a peer without a store, a document that has no room in it ({@link Documents#onProblem}), or a disk that does not take it in time
      */
     public boolean keep(Duration timeout) {
         synchronized (lock) {
@@ -212,7 +223,7 @@ public final class OpenDocument implements AutoCloseable {
      * document's secret beside the group's.
      */
     public OpenDocument over(Cluster group) {
-        GroupCarrier carrier = new GroupCarrier(this, group, host, room, random);
+        GroupCarrier carrier = new GroupCarrier(this, group, host, room, random, troubles);
         synchronized (lock) {
             groups.add(carrier);
         }
@@ -327,8 +338,11 @@ public final class OpenDocument implements AutoCloseable {
         try {
             document.apply(update, Origin.OTHERS);
             return true;
+        } catch (DocumentFull full) {
+            troubles.tell(Troubles.Kind.FULL);
+            return false;
         } catch (MalformedUpdate wrong) {
-            host.count(wrong instanceof DocumentFull ? "documents-full" : "documents-malformed");
+            host.count("documents-malformed");
             return false;
         } finally {
             if (document.dropped() > dropped) {
@@ -449,6 +463,9 @@ public final class OpenDocument implements AutoCloseable {
 
     private void write(Stream stream, byte[] content) {
         byte[] sealed = room.sealed(content, random);
+        if (sealed.length > FRAME_BYTES_MAX) {
+            troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
+        }
         stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
                 .putInt(sealed.length)
                 .put(sealed)
@@ -458,6 +475,9 @@ public final class OpenDocument implements AutoCloseable {
     private byte[] read(Stream stream, int bytesMax) {
         int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
         if (length < 0 || length > bytesMax) {
+            if (bytesMax == FRAME_BYTES_MAX) {
+                troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
+            }
             stream.reset();
             throw new PeerException(PeerException.Code.TOO_LARGE, "a document of " + length + " bytes");
         }
@@ -468,19 +488,29 @@ public final class OpenDocument implements AutoCloseable {
     // ---- the end
 
     /** Somebody more has opened it, and will close it. */
-    OpenDocument held() {
+    OpenDocument held(boolean forBrowser) {
         synchronized (lock) {
             opened++;
+            if (kept != null && !forBrowser) {
+                kept.adopt();
+            }
         }
         return this;
+    }
+
+    /** What it weighs of what a store had, where one has opened it and nobody else. */
+    long loadedForBrowsers() {
+        synchronized (lock) {
+            return opened == 1 ? loaded : 0;
+        }
     }
 
     /** One less has it open. After the last all is on the shelf, where whoever opens it next reads it. */
     boolean released() {
         synchronized (lock) {
             boolean last = --opened == 0;
-            if (last && kept != null && !over) {
-                kept.settle();
+            if (last && kept != null) {
+                kept.close();
             }
             return last;
         }
@@ -511,7 +541,7 @@ public final class OpenDocument implements AutoCloseable {
             }
             over = true;
             if (kept != null) {
-                kept.settle();
+                kept.close();
             }
             carriers = List.copyOf(groups);
         }

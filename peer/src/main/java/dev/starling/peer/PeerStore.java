@@ -49,6 +49,12 @@ public interface PeerStore extends AutoCloseable {
     }
 
     /**
+     * A shelf is not used any more until it is asked for again, and may be another object then. What it was given is still written; an empty
+     * one leaves nothing behind.
+     */
+    default void putAway(String name) {}
+
+    /**
      * Calls back once everything handed over before is durable: true, or false when it could not be made so. On any
      * thread, possibly at once.
      */

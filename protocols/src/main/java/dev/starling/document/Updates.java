@@ -66,6 +66,12 @@ public final class Updates {
         return new Parts(Union.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
     }
 
+    /** What an update in format 1 writes, without what it deletes. */
+    public static byte[] withoutDeletions(byte[] update) {
+        return new Parts(Structs.read(StructReader.format1(update), new Store(0)), new Ranges())
+                .write(StructWriter.format1());
+    }
+
     /** Whether others have together all that an update writes and deletes; in format 1. */
     public static boolean isWithin(byte[] update, List<byte[]> others) {
         Store store = new Store(0);

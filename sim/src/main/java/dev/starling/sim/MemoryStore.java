@@ -73,6 +73,12 @@ public final class MemoryStore implements PeerStore {
     }
 
     @Override
+    public void putAway(String name) {
+        shelves.computeIfPresent(
+                name, (key, shelf) -> shelf.whole().isEmpty() && shelf.records().isEmpty() ? null : shelf);
+    }
+
+    @Override
     public void whenDurable(Consumer<Boolean> callback) {
         callback.accept(true);
     }

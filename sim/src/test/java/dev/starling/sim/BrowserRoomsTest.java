@@ -289,4 +289,69 @@ class BrowserRoomsTest {
                                 .allMatch(one -> one.awareness.states().size() == 20)))
                 .isTrue();
     }
+
+    private void leaveText(BrowserRooms rooms, String room, String text) {
+        Client client = new Client(clients.size() + 1, rooms, room, "");
+        client.document.text("t").insert(0, text);
+        client.visit.left();
+    }
+
+    private static String kept(Peer peer, String room) {
+        try (OpenDocument document = Documents.on(peer).open(room, room)) {
+            return document.with(open -> open.text("t").toString());
+        }
+    }
+
+    @Test
+    void rooms_of_strangers_take_only_so_much_of_a_store_also_in_its_next_life_and_the_own_is_kept_all_the_same() {
+        MemoryStore store = new MemoryStore();
+        Peer first = world.peer(options -> options.srp(false).store(store));
+        leaveText(BrowserRooms.on(first, options -> options.keptBytesMax(128 << 10)), "a", "first");
+        Peer second = world.restart(world.crash(first));
+        List<String> said = new ArrayList<>();
+        Documents.on(second).onProblem(said::add);
+        BrowserRooms rooms = BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10));
+        leaveText(rooms, "b\033", "second");
+        assertThat(said).singleElement().asString().contains("\"b?\" is not kept on disk");
+        rooms.keep("ours", "");
+        leaveText(rooms, "ours", "third");
+        Peer third = world.restart(world.crash(second));
+        assertThat(List.of(kept(third, "a"), kept(third, "b\033"), kept(third, "ours")))
+                .containsExactly("first", "", "third");
+    }
+
+    @Test
+    void a_room_that_nobody_has_opened_for_a_month_makes_way_in_the_store_unless_it_is_the_peers_own() {
+        MemoryStore store = new MemoryStore();
+        Peer first = world.peer(options -> options.srp(false).store(store));
+        BrowserRooms before = BrowserRooms.on(first, options -> options.keptBytesMax(256 << 10));
+        leaveText(before, "ours", "first");
+        leaveText(before, "a", "second");
+        Documents.on(first).open("ours", "ours").close();
+        var crashed = world.crash(first);
+        world.run(Duration.ofDays(31));
+        Peer second = world.restart(crashed);
+        List<String> said = new ArrayList<>();
+        Documents.on(second).onProblem(said::add);
+        leaveText(BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10)), "b", "third");
+        assertThat(said).singleElement().asString().contains("30 days is removed");
+        Peer third = world.restart(world.crash(second));
+        assertThat(List.of(kept(third, "ours"), kept(third, "a"), kept(third, "b")))
+                .containsExactly("first", "", "third");
+    }
+
+    @Test
+    void what_a_store_had_of_rooms_counts_as_memory_while_they_are_open() {
+        MemoryStore store = new MemoryStore();
+        Peer peer = world.peer(options -> options.srp(false).store(store));
+        try (BrowserRooms before = BrowserRooms.on(peer)) {
+            leaveText(before, "a", "x".repeat(30_000));
+            leaveText(before, "b", "x".repeat(30_000));
+        }
+        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.weightMax(100_000));
+        Client ann = new Client(10, rooms, "a", "");
+        assertThat(new Client(20, rooms, "b", "").dismissed).startsWith("1013");
+        ann.visit.left();
+        assertThat(new Client(30, rooms, "b", "").dismissed).isEmpty();
+    }
 }

@@ -7,6 +7,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
+import dev.starling.peer.Shelf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -197,12 +198,14 @@ class DocumentsTest {
     void what_the_only_neighbour_has_no_room_for_is_not_shared() {
         Peer first = open();
         OpenDocument ann = Documents.on(first).open("plan", "secret");
-        OpenDocument ben = Documents.on(open(first)).open("plan", "secret");
+        List<String> said = new ArrayList<>();
+        OpenDocument ben = Documents.on(open(first)).onProblem(said::add).open("plan", "secret");
         assertThat(ann.share(SOON)).isTrue();
         ben.edit(open -> open.weightMax(10_000));
         write(ann, "x".repeat(50_000));
         assertThat(ann.share(SOON)).isFalse();
         assertThat(ben.share(SOON)).isFalse();
+        assertThat(said).singleElement().asString().contains("changes of others are refused");
         ben.edit(open -> open.weightMax(1 << 20));
         assertThat(ann.share(SOON)).isTrue();
         assertThat(text(ben)).hasSize(50_000);
@@ -252,5 +255,71 @@ class DocumentsTest {
         } else {
             document.text("t").insert(random.nextInt(length + 1), "word ");
         }
+    }
+
+    @Test
+    void a_document_that_is_too_long_for_the_store_says_so_once_and_is_kept_again_when_it_is_shorter() {
+        List<String> said = new ArrayList<>();
+        MemoryStore store = new MemoryStore();
+        Peer peer = world.peer(options -> options.srp(false).store(store));
+        OpenDocument ann = Documents.on(peer).onProblem(said::add).open("plan", "secret");
+        write(ann, "x".repeat(Shelf.WHOLE_BYTES_MAX));
+        write(ann, "end");
+        assertThat(ann.keep(SOON)).isFalse();
+        assertThat(said).singleElement().asString().contains("\"plan\"", "16 MiB", "is lost");
+        ann.edit(open -> open.text("t").delete(0, Shelf.WHOLE_BYTES_MAX));
+        assertThat(ann.keep(SOON)).isTrue();
+        assertThat(said).hasSize(2).last().asString().contains("is kept again");
+        assertThat(text(Documents.on(world.restart(world.crash(peer))).open("plan", "secret")))
+                .isEqualTo("end");
+    }
+
+    /** Members of a group that have the same document, and no streams. */
+    private List<OpenDocument> group(List<Peer> peers, int members, byte[] first) {
+        String seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"))
+                .localEndpoint()
+                .toString();
+        List<OpenDocument> all = new ArrayList<>();
+        while (all.size() < members) {
+            Peer peer = world.peer(options -> options.bootstrap(seed));
+            OpenDocument document = Documents.on(peer).open("plan", "secret");
+            document.edit(open -> open.apply(first));
+            peers.add(peer);
+            all.add(document);
+        }
+        return all;
+    }
+
+    private static long publishedAnswers(List<Peer> peers) {
+        return peers.stream()
+                .flatMap(peer -> peer.status().counters().entrySet().stream())
+                .filter(counter -> counter.getKey().endsWith("documents-answers-published"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    /** Each answer has all deletions, which here are too many for a direct one. */
+    @Test
+    void what_all_members_of_a_group_get_as_answers_does_not_grow_with_their_number() {
+        Document worn = new Document(1);
+        worn.text("t").insert(0, "xy".repeat(2_000));
+        for (int i = 0; i < 2_000; i++) {
+            worn.text("t").delete(i, 1);
+        }
+        List<Peer> peers = new ArrayList<>();
+        List<OpenDocument> all = group(peers, 16, worn.state());
+        // Before they are in the group, so that no cache has it and all differ.
+        all.forEach(one -> write(one, "z"));
+        all.getFirst().edit(open -> open.text("t").delete(0, 1));
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).over(peers.get(i).cluster("birds", "nest"));
+        }
+        world.run(Duration.ofSeconds(25));
+        assertThat(publishedAnswers(peers)).isBetween(1L, 4L);
+        assertThat(world.runUntil(
+                        () -> all.stream()
+                                .allMatch(one -> one.with(open -> open.text("t").length()) == 2_015),
+                        Duration.ofMinutes(5)))
+                .isTrue();
     }
 }

@@ -110,7 +110,9 @@ public final class ChatCommand extends CliCommand {
         ChatFiles.Settings transfers = transfers();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
-            try (OpenDocument document = Documents.on(session.peer()).open(roomName, key);
+            try (OpenDocument document = Documents.on(session.peer())
+                            .onProblem(console::note)
+                            .open(roomName, key);
                     ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
                 ChatRoom chat = new ChatRoom(document, from);
                 boolean obeys = commands || shell().worlds().isTyped();

@@ -127,7 +127,7 @@ public final class CursorsCommand extends CliCommand {
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
-            Documents documents = Documents.on(session.peer());
+            Documents documents = Documents.on(session.peer()).onProblem(problem -> say(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
                             options -> options.opening((name, given) -> open(documents, name, given, password))
@@ -182,16 +182,21 @@ public final class CursorsCommand extends CliCommand {
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
     }
 
+    private void refused(String why, Console console) {
+        Matcher stranger = STRANGER.matcher(why);
+        say(
+                "not let in: " + why + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""),
+                console);
+    }
+
     /** Browsers try again and again; each reason is said once a minute. */
-    private synchronized void refused(String why, Console console) {
+    private synchronized void say(String sentence, Console console) {
         if (System.nanoTime() - saidFromNs > SAID_AGAIN_NS) {
             saidFromNs = System.nanoTime();
             said.clear();
         }
-        if (said.size() < SAID_MAX && said.add(why)) {
-            Matcher stranger = STRANGER.matcher(why);
-            console.note("not let in: " + why
-                    + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""));
+        if (said.size() < SAID_MAX && said.add(sentence)) {
+            console.note(sentence);
         }
     }
 

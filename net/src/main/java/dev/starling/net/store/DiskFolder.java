@@ -93,6 +93,11 @@ record DiskFolder(Path root) implements LogFolder {
     }
 
     @Override
+    public void remove() throws IOException {
+        Files.deleteIfExists(root);
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         Files.move(
                 root.resolve(from),

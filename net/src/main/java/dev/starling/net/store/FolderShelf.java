@@ -192,7 +192,7 @@ final class FolderShelf implements Shelf {
                         .shared());
                 wholeWritten = whole;
             }
-            writeRecords(records);
+            writeRecords(records, whole != null);
             done = true;
         } finally {
             if (!done) {
@@ -201,23 +201,65 @@ final class FolderShelf implements Shelf {
         }
     }
 
-    private void writeRecords(Map<Bytes, Boolean> records) throws IOException {
+    /** @param replaced whether there is a new whole: where that has taken the place of all records, their files go */
+    private void writeRecords(Map<Bytes, Boolean> records, boolean replaced) throws IOException {
         if (records.isEmpty()) {
             return;
         }
-        SegmentLog to = log;
-        if (to == null) {
-            to = SegmentLog.open(folder, LIMITS, distrusted);
-            log = to;
+        for (Map.Entry<Bytes, Boolean> record : records.entrySet()) {
+            if (!record.getValue()) {
+                log().remove(Bytes.wrap(Hashes.sha256(record.getKey().shared())));
+            }
+        }
+        if (replaced && log().size() == 0 && log().diskBytes() > 0) {
+            deleteLog();
         }
         for (Map.Entry<Bytes, Boolean> record : records.entrySet()) {
             if (record.getValue()) {
-                to.append(record.getKey().toArray());
-            } else {
-                to.remove(Bytes.wrap(Hashes.sha256(record.getKey().shared())));
+                log().append(record.getKey().toArray());
             }
         }
-        to.force();
+        log().force();
+    }
+
+    private SegmentLog log() throws IOException {
+        SegmentLog open = log;
+        if (open == null) {
+            open = SegmentLog.open(folder, LIMITS, distrusted);
+            log = open;
+        }
+        return open;
+    }
+
+    /** Oldest first, so that no record is ever there without its removal. */
+    private void deleteLog() throws IOException {
+        log().force();
+        close();
+        distrusted = null;
+        for (String name : folder.names()) {
+            if (Segment.number(name).isPresent()) {
+                folder.delete(name);
+                folder.force();
+            }
+        }
+    }
+
+    /** All is written, and nobody uses it. One that was emptied leaves no folder. */
+    void release(Consumer<? super String> warnings) {
+        try {
+            if (wholeWritten != null && wholeWritten.isEmpty() && log().size() == 0) {
+                deleteLog();
+                folder.delete(WHOLE);
+                if (folder.names().isEmpty()) {
+                    folder.remove();
+                }
+            }
+        } catch (IOException e) {
+            warnings.accept(
+                    "cannot remove " + folder.path() + ", which is not needed any more: " + Trouble.reason(e) + ".");
+        } finally {
+            close();
+        }
     }
 
     /** Newer changes count more than those that were under way. */

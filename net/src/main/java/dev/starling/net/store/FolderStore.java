@@ -9,6 +9,7 @@ import dev.starling.srp.SrpState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
@@ -29,6 +30,7 @@ public final class FolderStore implements PeerStore {
     private final StateWriter writer;
     private final Function<String, LogFolder> shelfFolders;
     private final Map<String, FolderShelf> shelves = new ConcurrentHashMap<>();
+    private final Set<String> unused = ConcurrentHashMap.newKeySet();
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
     private final Runnable onClose;
@@ -165,12 +167,39 @@ public final class FolderStore implements PeerStore {
             throw new IllegalArgumentException(
                     "a shelf is named by 1 to 32 small letters, digits and dashes, such as kad, not \"" + name + '"');
         }
-        return shelves.computeIfAbsent(name, key -> {
+        return shelves.compute(name, (key, present) -> {
+            unused.remove(key);
+            if (present != null) {
+                return present;
+            }
             FolderShelf shelf = new FolderShelf(shelfFolders.apply(key), this::shelfChanged);
             shelf.read(warnings);
             writer.add(shelf);
             return shelf;
         });
+    }
+
+    @Override
+    public void putAway(String name) {
+        shelves.computeIfPresent(name, (key, shelf) -> {
+            unused.add(key);
+            return shelf;
+        });
+        shelfChanged();
+    }
+
+    /** On the store's thread: those that are unused and written take neither memory nor an open file any longer. */
+    private void releaseShelves() {
+        for (String name : unused) {
+            shelves.computeIfPresent(name, (key, shelf) -> {
+                if (shelf.isWaiting() || !unused.remove(key)) {
+                    return shelf;
+                }
+                writer.remove(shelf);
+                shelf.release(warnings);
+                return null;
+            });
+        }
     }
 
     private void shelfChanged() {
@@ -260,6 +289,7 @@ public final class FolderStore implements PeerStore {
                     }
                     boolean asked = !group.callbacks().isEmpty();
                     durable = writer.commit(group.changes(), group.peers(), asked, group.last(), clock.getAsLong());
+                    releaseShelves();
                     status = writer.status(group.dropped());
                 } catch (RuntimeException | Error broken) {
                     usable = broke(broken);

@@ -26,6 +26,9 @@ interface LogFolder {
     /** Returns once the folder's own entries (files created, deleted, renamed) are on the disk. */
     void force() throws IOException;
 
+    /** Takes the folder itself away, which is empty; {@link #open} makes it again. */
+    default void remove() throws IOException {}
+
     /** Where this is, for messages to people. */
     String path();
 }

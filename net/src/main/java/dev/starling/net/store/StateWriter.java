@@ -41,6 +41,7 @@ final class StateWriter {
     private final List<FolderShelf> shelves = new CopyOnWriteArrayList<>();
 
     private long lookAtNs;
+    private long droppedByRemoved;
 
     private @Nullable PacketLog log;
     private SegmentLog.@Nullable Tail distrusted;
@@ -118,6 +119,12 @@ final class StateWriter {
     /** From now on each commit writes what this one has. */
     void add(FolderShelf shelf) {
         shelves.add(shelf);
+    }
+
+    /** It has nothing more to write. */
+    void remove(FolderShelf shelf) {
+        shelves.remove(shelf);
+        droppedByRemoved += shelf.dropped();
     }
 
     /** Has the next commit write this book in place of the one before. */
@@ -252,6 +259,7 @@ final class StateWriter {
     /** @param dropped packets that did not even reach this */
     StoreStatus status(long dropped) {
         long all = dropped
+                + droppedByRemoved
                 + backlog.dropped()
                 + shelves.stream().mapToLong(FolderShelf::dropped).sum();
         return log == null ? new StoreStatus(!failing, 0, 0, 0, 0, 0, all) : log.status(!failing, all);

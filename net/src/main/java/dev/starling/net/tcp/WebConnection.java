@@ -70,6 +70,9 @@ public final class WebConnection implements AutoCloseable {
         void binary(byte[] message);
 
         void text(String message);
+
+        /** The connection is about to end with this close code, for what the other side has sent; it may be dismissed with another. */
+        default void refused(int code, String why) {}
     }
 
     private record Frame(int opcode, byte[] payload) {}
@@ -186,6 +189,7 @@ public final class WebConnection implements AutoCloseable {
                 }
             }
         } catch (FrameException wrong) {
+            messages.refused(wrong.closeCode, wrong.reason);
             dismiss(wrong.closeCode, wrong.reason);
         } finally {
             held(-collected.message.size());
@@ -204,9 +208,11 @@ public final class WebConnection implements AutoCloseable {
 
         @Override
         public void data(ByteBuffer piece) {
-            if (message.size() + piece.remaining() > messageBytesMax) {
+            if (!over && message.size() + piece.remaining() > messageBytesMax) {
                 over = true;
-                dismiss(FrameException.TOO_BIG, "a message has at most " + messageBytesMax + " bytes here");
+                String why = "a message has at most " + messageBytesMax + " bytes here";
+                messages.refused(FrameException.TOO_BIG, why);
+                dismiss(FrameException.TOO_BIG, why);
             } else if (!over) {
                 held(piece.remaining());
                 message.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());

@@ -40,6 +40,10 @@ public final class WebDoor implements AutoCloseable {
     private static final int QUIET_MS = 5_000;
     private static final int MESSAGES_PER_SECOND_MAX = 500;
     /** A code of WebSocket's. */
+    private static final int TOO_BIG = 1009;
+    /** After any code below 4400 {@code y-websocket} comes back at once, and sends the same again. */
+    private static final int TOO_LONG_FOR_GOOD = 4413;
+
     private static final int LEAVING = 1001;
 
     private static final Map<String, String> HEADERS = Map.of(
@@ -286,6 +290,11 @@ public final class WebDoor implements AutoCloseable {
                         public void text(String message) {
                             pace.keep();
                             visit.said(message);
+                        }
+
+                        @Override
+                        public void refused(int code, String why) {
+                            browser.dismiss(code == TOO_BIG ? TOO_LONG_FOR_GOOD : code, why);
                         }
                     },
                     QUIET_MS);

@@ -9,6 +9,7 @@ import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FolderStoreTest {
     private final FaultyFolder root = new FaultyFolder(new SplittableRandom(1));
@@ -305,5 +307,36 @@ class FolderStoreTest {
         try (FolderStore next = open()) {
             assertThat(next.load().packets()).hasSize(400);
         }
+    }
+
+    @Test
+    void a_shelf_that_was_put_away_is_read_again_and_takes_no_more_room_than_what_it_has(@TempDir Path folder)
+            throws InterruptedException {
+        Path files = folder.resolve("room");
+        StateWriter writer = new StateWriter(root, packets, StoreSettings.DEFAULT, warnings::add);
+        try (FolderStore store = new FolderStore(
+                "starling-store-test",
+                writer,
+                name -> new DiskFolder(folder.resolve(name)),
+                StoreSettings.DEFAULT,
+                warnings::add,
+                System::nanoTime,
+                () -> {})) {
+            Shelf first = store.shelf("room");
+            first.add(Bytes.utf8("change"));
+            store.putAway("room");
+            store.whenDurable(answers::add);
+            assertThat(answer()).isTrue();
+            Shelf second = store.shelf("room");
+            assertThat(second).isNotSameAs(first);
+            assertThat(second.records()).containsExactly(Bytes.utf8("change"));
+            second.whole(Bytes.EMPTY);
+            second.remove(Bytes.utf8("change"));
+            store.putAway("room");
+            store.whenDurable(answers::add);
+            assertThat(answer()).isTrue();
+            assertThat(files).doesNotExist();
+        }
+        assertThat(warnings).isEmpty();
     }
 }

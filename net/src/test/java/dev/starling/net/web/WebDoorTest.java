@@ -235,4 +235,14 @@ class WebDoorTest {
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         }
     }
+
+    @Test
+    void a_message_that_is_too_long_is_told_and_its_sender_does_not_come_again() throws InterruptedException {
+        Client client = new Client();
+        connect("/plan", client)
+                .sendBinary(ByteBuffer.allocate((16 << 20) + 1), true)
+                .join();
+        assertThat(client.closed.poll(20, TimeUnit.SECONDS)).isEqualTo(4413);
+        assertThat(refused).singleElement().asString().contains("plan", "a message has at most");
+    }
 }

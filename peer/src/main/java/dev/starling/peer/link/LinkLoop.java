@@ -10,10 +10,10 @@ public interface LinkLoop {
     /** Whether the caller runs on this loop. */
     boolean inLoop();
 
-    /** As {@code Env.nowNs}; on this loop. */
+    /** As {@code Env.nowNs}; from any thread. */
     long nowNs();
 
-    /** As {@code Env.epochMs}; on this loop. */
+    /** As {@code Env.epochMs}; from any thread. */
     long epochMs();
 
     /** As {@code Env.random}; on this loop. */
