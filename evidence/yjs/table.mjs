@@ -1,4 +1,4 @@
-// Prints both results beside each other: table.mjs FORMAT YJS STARLING. Exit code 1 where the two have not made the same.
+// Prints both results beside each other: table.mjs FORMAT YJS STARLING. Exit code 1 where the two have not made the same, or an aim is missed.
 import { readFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 
@@ -33,5 +33,9 @@ for (const name of names) {
   }
 }
 const cold = figures(undefined, 'cold')
-console.log(`loading the last one in a new process: Yjs ${ms(cold).join(' ms, ours ')} ms; ${LOAD_MS} ms are wanted`)
-for (const [aim, some] of Object.entries(missed)) console.log(`${aim}: ${names.length - some.length} of ${names.length}${some.length ? `, not ${some.join(' ')}` : ''}`)
+const verdict = (met, what) => {
+  console.log((met ? 'met' : 'NOT met').padEnd(9) + what)
+  if (!met) process.exitCode = 1
+}
+verdict(cold[1] <= LOAD_MS, `loading the last one in a new process: Yjs ${ms(cold).join(' ms, ours ')} ms; ${LOAD_MS} ms are wanted`)
+for (const [aim, some] of Object.entries(missed)) verdict(!some.length, `${aim}: ${names.length - some.length} of ${names.length}${some.length ? `, not ${some.join(' ')}` : ''}`)
