@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Pending;
@@ -7,8 +8,10 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +28,16 @@ final class Flock {
     /** Whoever has waited so long for others gets it from the giver. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    /** So long at most somebody who has everything stays for others, who would else get from the giver what he alone has. */
+    private static final Duration STAYS = Duration.ofSeconds(10);
+    /** While more are expected, he stays so long after the last has come: those who come together are let in one by one. */
+    private static final Duration NEXT_COMES = Duration.ofSeconds(3);
+
     private final ProtocolHost host;
     private final int pieces;
+    private final int receivers;
+    private int completed;
+    private long joinedNs;
     private final List<Member> members = new ArrayList<>();
 
     /** One who gets it. Guarded by the flock. */
@@ -37,10 +48,13 @@ final class Flock {
         /** On their way from the giver. */
         private final BitSet coming = new BitSet();
         /** On their way from others. */
-        private final BitSet fetching = new BitSet();
+        private final Map<Integer, Member> fetching = new HashMap<>();
 
         private final Set<Member> unreachable = new HashSet<>();
         private int giving;
+        /** Since when it has everything. */
+        private long completeNs = Env.NEVER;
+
         private @Nullable Pending<Boolean> waiting;
 
         Member(Optional<PeerId> peer, List<Multiaddr> addresses) {
@@ -49,7 +63,7 @@ final class Flock {
         }
 
         private boolean lacks(int piece) {
-            return !has.get(piece) && !coming.get(piece) && !fetching.get(piece);
+            return !has.get(piece) && !coming.get(piece) && !fetching.containsKey(piece);
         }
     }
 
@@ -68,7 +82,9 @@ final class Flock {
         record Gone() implements Step {}
     }
 
-    Flock(ProtocolHost host, int pieces) {
+    /** @param receivers how many are expected */
+    Flock(ProtocolHost host, int pieces, int receivers) {
+        this.receivers = receivers;
         this.host = host;
         this.pieces = pieces;
     }
@@ -78,12 +94,15 @@ final class Flock {
         Member member = new Member(peer, addresses);
         member.has.or(has);
         members.add(member);
+        joinedNs = host.home().nowNs();
         return member;
     }
 
     void leave(Member member) {
         synchronized (this) {
             members.remove(member);
+            member.fetching.values().forEach(from -> from.giving--);
+            member.fetching.clear();
         }
         wake();
         Pending<Boolean> own;
@@ -130,13 +149,9 @@ final class Flock {
 
     private void done(Member member, int piece) {
         member.coming.clear(piece);
-        if (member.fetching.get(piece)) {
-            member.fetching.clear(piece);
-            // Whoever it was has a hand free; a count that is once too high or low is of no harm.
-            members.stream()
-                    .filter(other -> other.giving > 0 && other.has.get(piece))
-                    .findFirst()
-                    .ifPresent(other -> other.giving--);
+        Member from = member.fetching.remove(piece);
+        if (from != null) {
+            from.giving--;
         }
     }
 
@@ -175,9 +190,15 @@ final class Flock {
             return new Step.Gone();
         }
         if (member.has.cardinality() == pieces) {
+            if (isNeeded(member)) {
+                return null;
+            }
+            // Nobody is sent to him from now on.
+            members.remove(member);
+            completed++;
             return new Step.Complete();
         }
-        if (member.fetching.cardinality() < FETCHING_MAX) {
+        if (member.fetching.size() < FETCHING_MAX) {
             Step step = elsewhere(member);
             if (step != null) {
                 return step;
@@ -203,6 +224,27 @@ final class Flock {
         return null;
     }
 
+    /** Whether somebody who has everything is giving, or has what others will want and nobody else has. */
+    private boolean isNeeded(Member member) {
+        long nowNs = host.home().nowNs();
+        member.completeNs = Math.min(member.completeNs, nowNs);
+        if (member.peer.isEmpty() || nowNs - member.completeNs >= STAYS.toNanos()) {
+            return false;
+        }
+        if (member.giving > 0) {
+            return true;
+        }
+        BitSet elsewhere = new BitSet();
+        boolean wanted = completed + members.size() < receivers && nowNs - joinedNs < NEXT_COMES.toNanos();
+        for (Member other : members) {
+            if (other != member) {
+                elsewhere.or(other.has);
+                wanted |= other.peer.isPresent() && !other.unreachable.contains(member);
+            }
+        }
+        return wanted && elsewhere.cardinality() < pieces;
+    }
+
     private static Step give(Member member, int piece) {
         member.coming.set(piece);
         return new Step.Give(piece);
@@ -219,7 +261,7 @@ final class Flock {
             }
             for (int piece = other.has.nextSetBit(0); piece >= 0; piece = other.has.nextSetBit(piece + 1)) {
                 if (member.lacks(piece)) {
-                    member.fetching.set(piece);
+                    member.fetching.put(piece, other);
                     other.giving++;
                     return new Step.Fetch(piece, other);
                 }

@@ -112,6 +112,19 @@ public final class Getting implements AutoCloseable {
     }
 
     /**
+     * Cannot take it as things are; the sender's person is told.
+     *
+     * @return whether the code serves for another attempt, as it does where the sender has Starling
+     */
+    public boolean postpone(String reason) {
+        Talk.Agreed met = agreed;
+        boolean serves = met != null && met.partner().isPresent();
+        meeting.say(serves ? Map.of("error", reason, Talk.LATER, true) : Offer.refused(reason));
+        meeting.close();
+        return serves;
+    }
+
+    /**
      * Takes what was offered.
      *
      * @return where it is, for people

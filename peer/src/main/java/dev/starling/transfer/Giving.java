@@ -30,12 +30,12 @@ final class Giving {
     private final Map<Integer, byte[]> passedOn = new ConcurrentHashMap<>();
 
     /** @param id by which those who get this know each other */
-    Giving(ProtocolHost host, Contents contents, Bytes id) {
+    Giving(ProtocolHost host, Contents contents, Bytes id, int receivers) {
         this.host = host;
         this.contents = contents;
         this.id = id;
         listing = contents.listing();
-        flock = new Flock(host, listing.pieces());
+        flock = new Flock(host, listing.pieces(), receivers);
     }
 
     Flock flock() {

@@ -74,7 +74,9 @@ public final class Sending implements AutoCloseable {
         code = host.pending();
         end = host.pending();
         Bytes id = Transit.drawn(host, Taking.ID_BYTES);
-        giving = gift instanceof Gift.Files(Contents contents) ? new Giving(host, contents, id) : null;
+        giving = gift instanceof Gift.Files(Contents contents)
+                ? new Giving(host, contents, id, options.receivers())
+                : null;
     }
 
     static Sending begin(Transfers transfers, Gift gift, TransferOptions options) {

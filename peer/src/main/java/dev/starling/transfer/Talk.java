@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** What the two sides say to each other by way of the mailbox server, for the thread that waits for it. */
 final class Talk {
+    /** Beside an error: the receiver means to come again. */
+    static final String LATER = "later";
+
     /** The other side knows the code. */
     record Agreed(WormholeKeys keys, Optional<Partner> partner) {}
 
@@ -78,14 +81,14 @@ final class Talk {
     /**
      * Waits for the next message of the other side that is about more than where it is.
      *
-     * @throws PeerException with RESET where it gives up
+     * @throws PeerException with RESET where it gives up, with BUSY where it may come again
      */
     Map<?, ?> hear() {
         while (true) {
             if (next() instanceof WormholeOutput.Heard(Map<?, ?> message)) {
                 if (message.get("error") instanceof String error) {
                     throw new PeerException(
-                            PeerException.Code.RESET,
+                            message.containsKey(LATER) ? PeerException.Code.BUSY : PeerException.Code.RESET,
                             error.equals("transfer rejected")
                                     ? "the other side does not want it"
                                     : "the other side says: " + error);

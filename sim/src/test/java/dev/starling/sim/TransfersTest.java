@@ -348,12 +348,13 @@ class TransfersTest {
         }
     }
 
-    @Test
-    void many_receivers_pass_pieces_on_to_each_other() {
+    /** On the fast line the first has everything before the last has come. */
+    @ParameterizedTest
+    @ValueSource(ints = {5_000_000, 1_000_000_000})
+    void many_receivers_pass_pieces_on_to_each_other(int bandwidth) {
         Film film = new Film();
         int receivers = 4;
-        // So slow that the first has not gone when the last comes.
-        world.bandwidth(5_000_000, 1 << 20);
+        world.bandwidth(bandwidth, 1 << 20);
         List<Disk> disks = new ArrayList<>();
         Peer sender = open();
         try (Sending sending = Transfers.on(sender).send(film, options -> {
@@ -374,6 +375,6 @@ class TransfersTest {
                 .filter(counter -> counter.getKey().endsWith("link-bytes-out"))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-        assertThat(sent).isBetween((long) film.bytes.length, film.bytes.length * 2L);
+        assertThat(sent).isBetween((long) film.bytes.length, film.bytes.length * 3L / 2);
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Files and folders of the user, for those who give and take them. */
 public interface FileDoor {
@@ -13,7 +14,22 @@ public interface FileDoor {
      *
      * @param leftOut what is there and cannot be given, for people
      */
-    record Given(Contents contents, List<String> leftOut) {}
+    record Given(Contents contents, List<String> leftOut) {
+        /** What will not be on the other side as it is here, for people. */
+        public List<String> notes() {
+            Listing listing = contents.listing();
+            return Stream.concat(
+                            leftOut.stream().map(one -> "left out: " + one),
+                            Stream.concat(
+                                            Stream.of(listing.name()),
+                                            listing.entries().stream().map(Listing.Entry::path))
+                                    .distinct()
+                                    .filter(path -> path.indexOf('\uFFFD', path.lastIndexOf('/') + 1) >= 0)
+                                    .map(path -> "a name has bytes that are no text, and is given as "
+                                            + TerminalText.inline(path)))
+                    .toList();
+        }
+    }
 
     /**
      * Looks at files and folders; several become one folder.

@@ -83,4 +83,9 @@ public final class TerminalText {
             }
         }
     }
+
+    /** As one word of a shell's command line. */
+    public static String word(String text) {
+        return text.matches("[\\w./][\\w./-]*") ? text : "'" + inline(text).replace("'", "'\\''") + "'";
+    }
 }

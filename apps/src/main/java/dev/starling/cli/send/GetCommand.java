@@ -17,8 +17,6 @@ import dev.starling.transfer.Offered;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,8 +51,9 @@ public final class GetCommand extends CliCommand {
             names = {"-o", "--output", "--output-file"},
             paramLabel = "PATH",
             order = 1,
-            description = "Where to save it, by another name or elsewhere; a folder that exists takes it in.")
-    private @Nullable Path output;
+            description =
+                    "Where to save it, by another name or elsewhere; a folder that exists, or ends in /, takes it in.")
+    private @Nullable String output;
 
     @Option(
             names = {"-y", "--yes", "--accept-file"},
@@ -80,6 +79,7 @@ public final class GetCommand extends CliCommand {
         settings.check(this);
         place.check(this);
         Code wanted = code();
+        Destination destination = Destination.of(shell(), output, this::usage);
         try (HostSession session = HostSession.open(shell(), console, settings, place::apply);
                 Getting getting =
                         Transfers.on(session.peer()).get(wanted, options -> place.apply(options, this, console))) {
@@ -87,7 +87,7 @@ public final class GetCommand extends CliCommand {
             switch (offered) {
                 case Offered.Text(String text) ->
                     console.result(() -> JsonLine.event("text").with("text", text), () -> TerminalText.block(text));
-                case Offered.Files files -> take(session, getting, files, console);
+                case Offered.Files files -> take(session, getting, files, destination, console);
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -116,7 +116,8 @@ public final class GetCommand extends CliCommand {
         return given;
     }
 
-    private void take(HostSession session, Getting getting, Offered.Files files, Console console) {
+    private void take(
+            HostSession session, Getting getting, Offered.Files files, Destination destination, Console console) {
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("offer")
@@ -127,17 +128,19 @@ public final class GetCommand extends CliCommand {
                             .with("from", files.from())
                             .end());
         }
-        FileDoor.Place named = target(files);
+        FileDoor.Place named = destination.place(shell().worlds().files(), files.name());
         boolean asks = shell().errIsTerminal() && !yes && !console.json();
         if (named.exists() && !asks) {
-            getting.refuse(UNWANTED);
-            throw new CommandFailed(named.target() + " exists, and is not replaced; say --output "
-                    + named.beside().target().getFileName());
+            throw postponed(
+                    getting,
+                    "the name is taken there",
+                    named.target() + " exists, and is not replaced; say --output "
+                            + TerminalText.word(named.beside().target().toString()));
         }
         FileDoor.Place to = named.exists() ? named.beside() : named;
         enough(getting, files, to);
         String what = TerminalText.inline(files.name())
-                + (files.folder() ? "/: " + files.files() + " files, " : ": ")
+                + (files.folder() ? "/: " + files.files() + (files.files() == 1 ? " file, " : " files, ") : ": ")
                 + ByteSize.text((double) files.bytes())
                 + (files.from().isEmpty() ? "" : " from " + TerminalText.inline(files.from()));
         if (asks && !Questions.agrees(shell(), what + ". " + question(named, to), true)) {
@@ -153,7 +156,7 @@ public final class GetCommand extends CliCommand {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
             throw new CommandFailed(broken.getMessage()
-                    + (files.resumable() && chosen.begun()
+                    + (files.resumable() && getting.progress().done() > 0
                             ? "; what has come is kept: the same command goes on, also with a new code"
                             : ""));
         }
@@ -167,12 +170,10 @@ public final class GetCommand extends CliCommand {
                 () -> "saved: " + TerminalText.inline(where));
     }
 
-    private FileDoor.Place target(Offered.Files files) {
-        FileDoor door = shell().worlds().files();
-        if (output == null) {
-            return door.place(Path.of(""), files.name());
-        }
-        return Files.isDirectory(output) ? door.place(output, files.name()) : door.place(output);
+    /** @param told what the sender learns */
+    private static CommandFailed postponed(Getting getting, String told, String why) {
+        return new CommandFailed(
+                why + (getting.postpone(told) ? "\nThe code still serves." : "\nThat needs a new code."));
     }
 
     private static String question(FileDoor.Place named, FileDoor.Place to) {
@@ -186,9 +187,11 @@ public final class GetCommand extends CliCommand {
     private static void enough(Getting getting, Offered.Files files, FileDoor.Place to) {
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
-            getting.refuse("not enough room");
-            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", and "
-                    + ByteSize.text((double) free.getAsLong()) + " are free there");
+            throw postponed(
+                    getting,
+                    "not enough room",
+                    to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", and "
+                            + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
     }
 }

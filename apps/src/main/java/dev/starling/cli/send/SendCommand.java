@@ -182,7 +182,7 @@ public final class SendCommand extends CliCommand {
             Listing listing = given.contents().listing();
             name = name(listing);
             console.note("sending " + name + ", " + size(listing));
-            given.leftOut().forEach(one -> console.note("left out: " + one));
+            given.notes().forEach(console::note);
         }
         Code made = session.await("the code", sending::code);
         console.result(
@@ -221,6 +221,7 @@ public final class SendCommand extends CliCommand {
     }
 
     private static String size(Listing listing) {
-        return (listing.folder() ? listing.files() + " files, " : "") + ByteSize.text((double) listing.bytes());
+        return (listing.folder() ? listing.files() + (listing.files() == 1 ? " file, " : " files, ") : "")
+                + ByteSize.text((double) listing.bytes());
     }
 }

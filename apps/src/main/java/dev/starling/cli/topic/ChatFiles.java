@@ -100,7 +100,7 @@ final class ChatFiles implements AutoCloseable {
             throw new CommandFailed(GIVEN_MAX + " are given already; begin the chat anew to give more");
         }
         FileDoor.Given given = shell.worlds().files().give(List.of(path));
-        given.leftOut().forEach(one -> console.note("left out: " + one));
+        given.notes().forEach(console::note);
         Listing listing = given.contents().listing();
         URI server = settings.server.orElseGet(this::ownServer);
         Sending sending = Transfers.on(session.peer()).send(given.contents(), options -> {

@@ -7,6 +7,8 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.PeerException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -103,12 +105,26 @@ final class Conversation {
                 if (argument.isEmpty()) {
                     throw new CommandFailed("what? Say a file or a folder: /send PATH");
                 }
-                files.give(new GivenPath(shell).convert(argument), room);
+                files.give(path(argument), room);
             }
             case "/get" -> files.take(argument);
+            case "/quit", "/exit" -> throw new CommandFailed("nothing was said; Ctrl-C ends the chat");
             case "/help" -> console.note(COMMANDS);
             default -> throw new CommandFailed("there is no " + command + ", and nothing was said: " + COMMANDS);
         }
+    }
+
+    /** As it stands; or as a terminal writes what is dragged into it, in quotes or with backslashes. */
+    private Path path(String typed) {
+        GivenPath paths = new GivenPath(shell);
+        Path plain = paths.convert(typed);
+        if (Files.exists(plain)) {
+            return plain;
+        }
+        return paths.convert(
+                typed.matches("'.+'|\".+\"")
+                        ? typed.substring(1, typed.length() - 1).replace("'\\''", "'")
+                        : typed.replaceAll("\\\\([^\\p{Alnum}])", "$1"));
     }
 
     /** Lines that others are to get. */

@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 
@@ -22,9 +23,9 @@ final class Invitation {
     /** With the command to be typed. Without the room's secret it would open another room of this name. */
     static String of(String command, String room, boolean secret, Peer peer) {
         Multiaddr address = address(peer);
-        String word = room.matches("[\\w.][\\w./-]*") ? room : "'" + room.replace("'", "'\\''") + "'";
         return (isHere(address) ? "a peer on this machine (for other machines say --mdns or --listen)" : "another peer")
-                + " joins by  starling " + command + " " + word + (secret ? " --secret-file FILE" : "")
+                + " joins by  starling " + command + " " + TerminalText.word(room)
+                + (secret ? " --secret-file FILE" : "")
                 + " --bootstrap " + address;
     }
 }

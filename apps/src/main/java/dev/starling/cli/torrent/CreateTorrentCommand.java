@@ -93,7 +93,7 @@ public final class CreateTorrentCommand extends CliCommand {
                     secret,
                     read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             progress.clear();
-            given.leftOut().forEach(one -> console.note("left out: " + one));
+            given.notes().forEach(console::note);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             Files.write(file, made.encode(), StandardOpenOption.CREATE_NEW);
             console.result(

@@ -11,6 +11,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.send.Destination;
 import dev.starling.cli.send.TransferLine;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
@@ -53,7 +54,7 @@ public final class GetTorrentCommand extends CliCommand {
             paramLabel = "PATH",
             order = 1,
             description = "The folder to save it in, or the name it gets. Default: here.")
-    private @Nullable Path output;
+    private @Nullable String output;
 
     @Option(names = "--seed", order = 2, description = "Go on giving it to others, until Ctrl-C.")
     private boolean seeds;
@@ -72,12 +73,13 @@ public final class GetTorrentCommand extends CliCommand {
             throw usage("which torrent? Name its file, or a magnet link");
         }
         TorrentFile wanted = TorrentFile.of(torrent, this);
+        Destination destination = Destination.of(shell(), output, this::usage);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             TorrentClient client = session.client();
             AtomicReference<@Nullable Path> there = new AtomicReference<>();
             Torrent fetched = switch (wanted) {
-                case TorrentFile.Whole(Metainfo whole) -> client.add(whole, known -> place(known, there));
-                case TorrentFile.Link link -> client.add(link.magnet(), known -> place(known, there));
+                case TorrentFile.Whole(Metainfo whole) -> client.add(whole, known -> place(known, destination, there));
+                case TorrentFile.Link link -> client.add(link.magnet(), known -> place(known, destination, there));
             };
             fetched.found(options.peers(this), true);
             try (TransferLine _ = TransferLine.begin(shell(), console.json(), () -> SwarmLine.progress(fetched));
@@ -127,11 +129,9 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     /** @param there told where files are that have the name already */
-    private Store.Part place(Metainfo known, AtomicReference<@Nullable Path> there) {
+    private Store.Part place(Metainfo known, Destination destination, AtomicReference<@Nullable Path> there) {
         FileDoor door = shell().worlds().files();
-        Path folder = output == null ? Path.of("") : output;
-        FileDoor.Place to =
-                output == null || Files.isDirectory(output) ? door.place(folder, known.name()) : door.place(output);
+        FileDoor.Place to = destination.place(door, known.name());
         Listing listing = SwarmLine.listing(known);
         if (to.exists()) {
             there.set(to.target());

@@ -6,10 +6,13 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileDoor;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
+import dev.starling.transfer.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +66,7 @@ public final class SeedTorrentCommand extends CliCommand {
                             + " --seed");
         }
         Metainfo torrent = TorrentFile.read(file);
-        Path given = files == null ? Path.of(torrent.name()) : files;
+        Path given = files == null ? Path.of(torrent.name()) : within(files, torrent);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             Torrent seeded = session.client()
                     .add(
@@ -86,6 +89,10 @@ public final class SeedTorrentCommand extends CliCommand {
                             .with("magnet", torrent.magnet().toString()),
                     () -> "gives " + SwarmLine.text(torrent) + ", at port "
                             + session.client().listening().port() + "\n" + torrent.magnet());
+            session.client()
+                    .trackerProblems()
+                    .forEach((tracker, why) ->
+                            console.note("tracker " + TerminalText.inline(tracker) + ": " + TerminalText.inline(why)));
             try {
                 session.await("others", seeded.over());
             } finally {
@@ -97,6 +104,20 @@ public final class SeedTorrentCommand extends CliCommand {
             return ExitCode.DONE;
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The folder that {@code get --output} was given has them under the torrent's name. */
+    private Path within(Path named, Metainfo torrent) {
+        FileDoor door = shell().worlds().files();
+        FileDoor.Place inside = door.place(named, torrent.name());
+        if (!inside.exists()) {
+            return named;
+        }
+        try (Store.Part _ = door.there(named, SwarmLine.listing(torrent), torrent.pieces())) {
+            return named;
+        } catch (PeerException notThese) {
+            return inside.target();
         }
     }
 }

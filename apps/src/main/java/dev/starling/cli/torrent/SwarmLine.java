@@ -26,7 +26,7 @@ final class SwarmLine {
     static String text(Metainfo torrent) {
         Listing listing = listing(torrent);
         return TerminalText.inline(torrent.name())
-                + (torrent.folder() ? "/: " + listing.files() + " files, " : ": ")
+                + (torrent.folder() ? "/: " + listing.files() + (listing.files() == 1 ? " file, " : " files, ") : ": ")
                 + ByteSize.text((double) listing.bytes());
     }
 

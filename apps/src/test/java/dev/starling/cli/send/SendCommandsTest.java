@@ -94,15 +94,40 @@ class SendCommandsTest {
     }
 
     @Test
-    void what_exists_is_not_replaced_and_the_sender_is_told() throws IOException, InterruptedException {
+    void what_exists_is_not_replaced_and_the_advice_can_be_followed_with_the_same_code()
+            throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("egg.txt"), "blue");
         Path target = Files.writeString(folder.resolve("taken.txt"), "mine");
         Running sending = new Cli().start(command("send", file.toString()));
-        Result got = new Cli().call(command("get", code(sending), "--output", target.toString()));
+        String code = code(sending);
+        Result got = new Cli().call(command("get", code, "--output", target.toString()));
+        Path beside = folder.resolve("taken (2).txt");
         assertThat(got.exitCode()).isEqualTo(1);
-        assertThat(got.err()).contains("taken.txt exists", "--output");
+        assertThat(got.err()).contains("taken.txt exists", "--output '" + beside + "'", "The code still serves");
+        assertThat(new Cli()
+                        .call(command("get", code, "--output", beside.toString()))
+                        .exitCode())
+                .isZero();
         assertThat(target).hasContent("mine");
-        assertThat(sending.end().exitCode()).isEqualTo(1);
+        assertThat(beside).hasContent("blue");
+        assertThat(sending.end().err()).contains("the name is taken there");
+    }
+
+    @Test
+    void a_place_is_looked_at_before_the_code_is_used_and_a_slash_means_a_folder()
+            throws IOException, InterruptedException {
+        Path file = Files.writeString(folder.resolve("egg.txt"), "blue");
+        Running sending = new Cli().start(command("send", file.toString()));
+        String code = code(sending);
+        Result nowhere = new Cli().call(command("get", code, "--output", folder + "/new/nest"));
+        assertThat(nowhere.err()).contains("there is no folder");
+        assertThat(nowhere.lines()).noneMatch(line -> line.contains("offer"));
+        assertThat(new Cli()
+                        .call(command("get", code, "--output", folder + "/new/nest/"))
+                        .exitCode())
+                .isZero();
+        assertThat(folder.resolve("new/nest/egg.txt")).hasContent("blue");
+        assertThat(sending.end().exitCode()).isZero();
     }
 
     @Test

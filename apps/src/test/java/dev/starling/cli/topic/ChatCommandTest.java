@@ -130,7 +130,10 @@ class ChatCommandTest {
         Path into = Files.createDirectory(folder.resolve("into"));
         Files.writeString(into.resolve("the recipe.txt"), "mine");
         Running ann =
-                new Cli().reads("/send " + recipe + "\n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
+                // As a terminal writes what is dragged into it.
+                new Cli()
+                        .reads("/send '" + recipe + "' \n/who\n")
+                        .start("chat", "kitchen", "--name", "ann", "--commands");
         ann.until("here: ann");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         Result said = new Cli().reads("/get 1\n").call("chat", "kitchen", "--bootstrap", at, "--into", into.toString());

@@ -238,6 +238,21 @@ public final class FolderContents implements Contents {
         }
     }
 
+    /** Where the files are whose paths have marks for bytes that are no text, by these paths. */
+    Map<String, Path> renamed() {
+        Map<String, Path> renamed = new HashMap<>();
+        places.forEach((entry, place) -> {
+            if (isRenamed(entry)) {
+                renamed.put(entry.path(), place);
+            }
+        });
+        return renamed;
+    }
+
+    static boolean isRenamed(Listing.Entry entry) {
+        return entry.path().indexOf('\uFFFD') >= 0;
+    }
+
     /** What is in the folder and cannot be given, for people. */
     public List<String> leftOut() {
         return leftOut;

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Files that somebody has already, and gives to others. They are only read. */
@@ -17,12 +19,14 @@ public final class GivenPart implements Store.Part {
     private final Path root;
     private final Listing listing;
     private final int pieces;
+    private final Map<String, Path> renamed;
     private final Row row;
     private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
 
     private final Unchanged unchanged;
 
-    private GivenPart(Path root, Listing listing, int pieces) throws IOException {
+    private GivenPart(Path root, Listing listing, int pieces, Map<String, Path> renamed) throws IOException {
+        this.renamed = renamed;
         this.root = root;
         this.listing = listing;
         this.pieces = pieces;
@@ -43,8 +47,14 @@ public final class GivenPart implements Store.Part {
      * @throws PeerException with STORAGE where one is missing or has another length
      */
     public static GivenPart of(Path path, Listing listing, int pieces) {
+        Map<String, Path> renamed = Map.of();
+        if (listing.folder() && listing.entries().stream().anyMatch(FolderContents::isRenamed)) {
+            try (FolderContents there = FolderContents.readable(path)) {
+                renamed = there.renamed();
+            }
+        }
         for (Listing.Entry entry : listing.entries()) {
-            Path file = file(path, listing, entry);
+            Path file = file(path, listing, renamed, entry);
             long bytes;
             try {
                 bytes = Files.size(file);
@@ -57,7 +67,7 @@ public final class GivenPart implements Store.Part {
             }
         }
         try {
-            return new GivenPart(path, listing, pieces);
+            return new GivenPart(path, listing, pieces, renamed);
         } catch (IOException e) {
             throw cannotRead(path, e);
         }
@@ -67,12 +77,15 @@ public final class GivenPart implements Store.Part {
         return new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
     }
 
-    private static Path file(Path root, Listing listing, Listing.Entry entry) {
-        return listing.folder() ? root.resolve(SafeNames.path(entry.path())) : root;
+    private static Path file(Path root, Listing listing, Map<String, Path> renamed, Listing.Entry entry) {
+        return listing.folder()
+                ? Objects.requireNonNullElseGet(
+                        renamed.get(entry.path()), () -> root.resolve(SafeNames.path(entry.path())))
+                : root;
     }
 
     private Path file(Listing.Entry entry) {
-        return file(root, listing, entry);
+        return file(root, listing, renamed, entry);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that somebody has and gives to others. */
@@ -60,5 +63,18 @@ class GivenPartTest {
         assertThatThrownBy(() -> unchanged.check(film)).hasMessage(film + " has changed meanwhile");
         Files.delete(film);
         assertThatThrownBy(() -> unchanged.check(film)).hasMessageStartingWith("cannot read " + film);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_file_whose_name_is_no_text_is_found_by_the_name_under_which_it_was_listed() throws IOException {
+        Path old = Files.createDirectory(folder.resolve("old"));
+        Files.writeString(Path.of(URI.create(old.toUri() + "caf%E9")), "hot");
+        try (FolderContents contents = FolderContents.of(old);
+                Store.Part part = GivenPart.of(old, contents.listing(), 1)) {
+            byte[] read = new byte[3];
+            part.read(0, read, 0, 3);
+            assertThat(read).asString().isEqualTo("hot");
+        }
     }
 }

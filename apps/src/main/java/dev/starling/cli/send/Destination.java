@@ -1,0 +1,60 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.GivenPath;
+import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * What {@code --output} says of something that is fetched.
+ *
+ * @param folder whether it goes into that place, by the name that it has
+ */
+public record Destination(Path path, boolean folder) {
+    /**
+     * Looks at it before anybody is asked for anything. A slash at the end means a folder, which is made where there is none.
+     *
+     * @param given null for the current folder
+     * @param usage makes the error for what is no path
+     */
+    public static Destination of(Shell shell, @Nullable String given, Function<String, RuntimeException> usage) {
+        if ("-".equals(given)) {
+            throw usage.apply("--output takes a file or a folder, not \"-\"");
+        }
+        Path path;
+        try {
+            path = given == null ? Path.of("") : new GivenPath(shell).convert(given);
+        } catch (TypeConversionException e) {
+            throw usage.apply("--output: " + e.getMessage());
+        }
+        Path whole = path.toAbsolutePath();
+        if (given != null && given.endsWith("/") && !Files.isDirectory(whole)) {
+            if (Files.exists(whole)) {
+                throw new CommandFailed(path + " is no folder; name another place with --output");
+            }
+            try {
+                Files.createDirectories(whole);
+            } catch (IOException e) {
+                throw new CommandFailed("cannot make the folder " + path + ": " + Problems.text(e));
+            }
+        }
+        boolean folder = Files.isDirectory(whole);
+        Path into = folder ? whole : whole.getParent();
+        if (into == null || !Files.isDirectory(into)) {
+            throw new CommandFailed("there is no folder " + into + "; make it, or name another place with --output");
+        }
+        return new Destination(path, folder);
+    }
+
+    /** @param offered what the other side calls it */
+    public FileDoor.Place place(FileDoor door, String offered) {
+        return folder ? door.place(path, offered) : door.place(path);
+    }
+}
