@@ -1,7 +1,5 @@
 package dev.starling.bittorrent.utp;
 
-import java.util.Arrays;
-
 /** How many bytes may be under way (RFC 6817): more while packets hardly wait on their way, fewer when they wait longer than 100 ms. */
 final class Ledbat {
     private static final double TARGET_US = 100_000;
@@ -49,7 +47,10 @@ final class Ledbat {
         int base = shortest - shortestBefore < 0 ? shortest : shortestBefore;
         recent[samples % RECENT] = delayUs - base;
         samples++;
-        double waits = Arrays.stream(recent, 0, Math.min(samples, RECENT)).min().orElse(0);
+        int waits = recent[0];
+        for (int i = 1; i < Math.min(samples, RECENT); i++) {
+            waits = Math.min(waits, recent[i]);
+        }
         double room = (TARGET_US - waits) / TARGET_US;
         // What was not filled says nothing about what there is room for.
         boolean full = underWay + packetBytes >= window;

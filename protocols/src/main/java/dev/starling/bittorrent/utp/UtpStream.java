@@ -73,6 +73,9 @@ final class UtpStream {
     private int nextSeq;
     private final ArrayDeque<Packet> underWay = new ArrayDeque<>();
     private int underWayBytes;
+    /** Whether one of them may have to leave again. */
+    private boolean someLost;
+
     private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
     private boolean finishing;
     private boolean finSent;
@@ -147,15 +150,8 @@ final class UtpStream {
 
     /** Sends as much as may be under way. */
     private void further(Env<? super DatagramOutput<UtpNews>> env) {
-        for (Packet packet : underWay) {
-            if (packet.lost) {
-                if (!hasRoom(packet.payload.length)) {
-                    return;
-                }
-                packet.lost = false;
-                underWayBytes += packet.payload.length;
-                transmit(packet, env);
-            }
+        if (someLost && !sendLost(env)) {
+            return;
         }
         while (!connecting && proven && !waiting.isEmpty()) {
             if (!hasRoom(PAYLOAD_BYTES)) {
@@ -182,6 +178,22 @@ final class UtpStream {
             push(new Packet(FIN, nextSeq, new byte[0]), env);
             nextSeq = nextSeq + 1 & 0xffff;
         }
+    }
+
+    /** Whether there was room for all of them. */
+    private boolean sendLost(Env<? super DatagramOutput<UtpNews>> env) {
+        for (Packet packet : underWay) {
+            if (packet.lost) {
+                if (!hasRoom(packet.payload.length)) {
+                    return false;
+                }
+                packet.lost = false;
+                underWayBytes += packet.payload.length;
+                transmit(packet, env);
+            }
+        }
+        someLost = false;
+        return true;
     }
 
     /** One packet may always be under way, unless the other side has no room at all. */
@@ -353,6 +365,9 @@ final class UtpStream {
                 if (packet.sends == 1) {
                     measured((double) (env.nowNs() - packet.sentNs));
                 }
+            } else if (bits == null) {
+                // They are in order, and hundreds may follow.
+                break;
             }
         }
         if (!some) {
@@ -370,9 +385,12 @@ final class UtpStream {
     /** What three later ones have passed is lost. */
     private void repeat(int last, Env<? super DatagramOutput<UtpNews>> env) {
         for (Packet packet : underWay) {
+            if ((last - packet.seq & 0xffff) >= 0x8000) {
+                return;
+            }
             // Those that were under way when it left again say nothing of its new copy.
             boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rttNs;
-            if (packet.lost || tooSoon || (last - packet.seq & 0xffff) >= 0x8000 || ++packet.passed < PASSED) {
+            if (packet.lost || tooSoon || ++packet.passed < PASSED) {
                 continue;
             }
             if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {
@@ -471,6 +489,7 @@ final class UtpStream {
             // All of them are as good as lost: otherwise each would cost another silence.
             ledbat.silent();
             underWay.forEach(packet -> packet.lost = true);
+            someLost = true;
             underWayBytes = 0;
             room = Math.max(1, room);
             further(env);
