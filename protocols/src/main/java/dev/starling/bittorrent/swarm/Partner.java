@@ -79,6 +79,8 @@ final class Partner implements Slots.Candidate {
 
     long heardAtNs;
     long saidAtNs;
+    /** Whether something was said a moment after our first words. */
+    boolean nudged;
     /** When a block last went either way. */
     long tradedAtNs;
 

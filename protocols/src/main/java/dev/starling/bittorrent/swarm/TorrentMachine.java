@@ -21,6 +21,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private static final long ROUND_NS = 10 * SECOND;
     private static final int LUCKY_ROUNDS = 3;
     private static final long CONTACTS_NS = 60 * SECOND;
+    private static final long NUDGE_NS = SECOND;
     private static final long ALIVE_NS = 100 * SECOND;
     private static final long SILENT_NS = 180 * SECOND;
     private static final long IDLE_NS = 300 * SECOND;
@@ -543,7 +544,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             drop(partner, "silent", env);
             return;
         }
-        if (env.nowNs() - partner.saidAtNs > ALIVE_NS) {
+        // Transmission reads what has come together with our handshake only when more comes.
+        boolean nudge = !partner.nudged && env.nowNs() - partner.sinceNs >= NUDGE_NS;
+        partner.nudged |= nudge;
+        if (nudge || env.nowNs() - partner.saidAtNs > ALIVE_NS) {
             partner.say(new WireMessage.KeepAlive(), env);
         }
         Picker known = picker;

@@ -487,4 +487,16 @@ class TorrentMachineTest {
                 .extracting(TorrentOutput.Notify::event)
                 .hasOnlyElementsOfType(TorrentEvent.Useless.class);
     }
+
+    /** Transmission would wait for a seed's first words, which it has got, and the seed for its wishes. */
+    @Test
+    void a_moment_after_the_first_words_something_more_is_said_once() {
+        open(torrent(8, false), true);
+        link(1, at(1), false, true);
+        pass(2);
+        assertThat(said(1, WireMessage.KeepAlive.class)).hasSize(1);
+        pass(20);
+
+        assertThat(said(1, WireMessage.KeepAlive.class)).hasSize(1);
+    }
 }
