@@ -24,7 +24,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -209,10 +208,7 @@ public final class SendCommand extends CliCommand {
             line.with("name", listing.name()).with("bytes", listing.bytes()).with("files", listing.files());
         }
         // All that went into sockets, so that one sees how much the receivers have given each other.
-        long uploaded = session.peer().status().counters().entrySet().stream()
-                .filter(counter -> counter.getKey().endsWith("link-bytes-out"))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+        long uploaded = session.peer().status().counters().getOrDefault("links.link-bytes-out", 0L);
         return line.with("receivers", receivers).with("uploaded", uploaded);
     }
 

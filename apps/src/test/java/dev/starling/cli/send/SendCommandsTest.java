@@ -177,4 +177,14 @@ class SendCommandsTest {
         assertThat(sent.lines().stream().map(line -> (String) Json.object(line).get("event")))
                 .containsExactly("page", "left", "given", "sent");
     }
+
+    @Test
+    void what_was_uploaded_is_counted_once() throws IOException, InterruptedException {
+        Path file = Files.write(folder.resolve("film"), new byte[1 << 20]);
+        Running sending = new Cli().start(command("send", file.toString()));
+        Result got = new Cli().call(command("get", code(sending), "--output", folder + "/copy"));
+        assertThat(got.exitCode()).as(got.err()).isZero();
+        assertThat((Long) Json.object(sending.end().lines().getLast()).get("uploaded"))
+                .isBetween(1L << 20, 3L << 19);
+    }
 }
