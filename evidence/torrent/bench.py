@@ -4,7 +4,7 @@ import filecmp, os, shutil, statistics, subprocess, sys, tempfile, threading, ti
 STARLING = os.environ['STARLING']
 MIB = int(sys.argv[1]) if len(sys.argv) > 1 else 1024
 REPETITIONS = int(sys.argv[2]) if len(sys.argv) > 2 else 3
-# By uTP libtorrent is slow.
+# By uTP libtorrent is slow, and runs once.
 UTP_MIB = min(MIB, 256)
 NO_TCP = 'table ip bench { chain out { type filter hook output priority 0; tcp dport 50000 reject with tcp reset; }; }'
 PATIENCE = 120
@@ -112,7 +112,7 @@ try:
     for (giving, fetching), runs in pairs.items():
         name = f'uTP, {giving.__name__} to {fetching.__name__}'
         try:
-            for _ in range(REPETITIONS):
+            for _ in range(1 if libtorrent in (giving, fetching) else REPETITIONS):
                 runs.append(run(giving, 1, fetching, 'utp'))
             measured[giving, fetching] = row(name, UTP_MIB, runs)
         except TimeoutError as slow:
