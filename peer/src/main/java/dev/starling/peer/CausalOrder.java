@@ -138,6 +138,11 @@ public final class CausalOrder implements Consumer<Message> {
         }
     }
 
+    /** Whether this message waits for its predecessor. */
+    public boolean waits(Bytes packetId) {
+        return waiting.containsKey(packetId);
+    }
+
     /** How many messages wait for a predecessor. */
     public int waiting() {
         return waiting.size();

@@ -44,7 +44,7 @@ public interface Cluster {
      * Every message of the group in causal order: none before the one that it follows ({@link PublishOptions#after}), which is asked for
      * meanwhile.
      *
-     * @param patience after which a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait
+     * @param patience after which a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait, or 32 MiB
      */
     default Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this group has no causal order");

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param after the message that this one follows
  * @param ttl lifetime, counted from the publication on and kept by all Starling peers, whoever hands the message on;
  *     seconds on the way come on top, and reference peers begin anew. 6 to 12 h is no limit of your own: then the
- *     group's members keep the message for 12 h at most, others for 6. Beyond that all keep it so long, 7 days at most; each copy ends somewhere
+ *     group's members keep the message for 12 h at most, others for 6. Beyond that Starling peers keep it so long, 7 days at most; each copy ends somewhere
  *     in the last quarter
  * @param confirm whether to find out at once which peers hold it, without being asked
  */

@@ -48,9 +48,12 @@ final class Comparisons {
     /** A difference of so many packets that stays, as between full caches, makes rounds rarer: down to one in so many. */
     private static final int STAYING_MANY = 32;
 
+    private static final long UNSETTLED_NS = 600_000 * MS;
     private static final int ASKED_MAX = 8192;
     private static final int PATIENCE_MAX = 32;
     private static final int ROUNDS_FOR_A_MISS = 3;
+    /** One peer in so many compares after a packet that all its feeders have brought. */
+    private static final int LOOKS_AFTER_OTHERS = 8;
 
     /** Buckets of so few ids are told apart by trying their subsets; a level deeper, buckets of sixteen times as many are such. */
     private static final int FEW = 7;
@@ -146,7 +149,7 @@ final class Comparisons {
         SrpConfig.Repair repair = context.config.repair();
         if (feeders > 0) {
             hurry(feeders > 1 ? repair.activeFor() : ROUNDS_FOR_A_MISS * repair.activePeriod());
-        } else if (context.random().nextInt(ROUNDS_FOR_A_MISS) == 0) {
+        } else if (context.random().nextInt(LOOKS_AFTER_OTHERS) == 0) {
             nextRoundNs = Math.min(nextRoundNs, context.now() + (patience - 1) * repair.activePeriod());
         }
     }
@@ -182,9 +185,8 @@ final class Comparisons {
     private void round() {
         SrpConfig.Repair repair = context.config.repair();
         long period = activeUntilNs >= context.now() ? repair.activePeriod() : repair.idlePeriod();
-        if (sketches.takeLastDifference() >= STAYING_MANY && gainedNs < roundNs) {
-            patience = Math.min(2 * patience, PATIENCE_MAX);
-        }
+        boolean stays = sketches.takeLastDifference() >= STAYING_MANY && gainedNs < roundNs;
+        patience = stays ? Math.min(2 * patience, PATIENCE_MAX) : 1;
         roundNs = context.now();
         nextRoundNs = context.now() + jittered(patience * period);
         List<KnownPeer> neighbours = context.peers.draw(1, context.random(), contacts::alive);
@@ -413,7 +415,11 @@ final class Comparisons {
         List<Bytes> lacking = CacheSummary.beyond(ours, theirHash);
         if (lacking == null) {
             differs(peer, ALL_OF + prefix);
-        } else if (handovers.plan(peer, lacking)) {
+            // Where that has not helped, it has one that we do not take any more, and may lack any of ours.
+            boolean again = !isFirstTime(peer, "?" + theirHash.hex(), UNSETTLED_NS);
+            lacking = again ? ours : List.of();
+        }
+        if (handovers.plan(peer, lacking)) {
             peer.comparison.useful();
         }
         return true;
@@ -422,7 +428,8 @@ final class Comparisons {
     private void differs(KnownPeer peer, String prefix) {
         if (prefix.length() > DEPTH_SINGLE && !prefix.startsWith(ALL_OF)) {
             summarise(peer, context.cache.summary(prefix), SendClass.CONTROL);
-        } else if (peer.starling || isFirstTime(peer, prefix)) {
+        } else if (peer.starling
+                || isFirstTime(peer, prefix, context.config.repair().syncWindow() / 2)) {
             if (peer.comparison.differs(prefix)) {
                 comparing.add(peer.id);
             } else {
@@ -432,14 +439,13 @@ final class Comparisons {
     }
 
     /** At first contact both sides begin, and the same differences are found twice. */
-    private boolean isFirstTime(KnownPeer peer, String prefix) {
+    private boolean isFirstTime(KnownPeer peer, String prefix, long withinNs) {
         Bytes part = Bytes.concat(peer.id, Bytes.utf8(prefix));
         askedOfReference.expire(context.now());
         if (askedOfReference.contains(part, context.now())) {
             return false;
         }
-        askedOfReference.put(
-                part, Boolean.TRUE, context.now() + context.config.repair().syncWindow() / 2);
+        askedOfReference.put(part, Boolean.TRUE, context.now() + withinNs);
         return true;
     }
 

@@ -375,7 +375,7 @@ final class Contacts {
         Integer nat = pong.natType();
         int natBits = nat != null && NatType.valid(nat) ? nat : peer.natBits;
         if (peer.direct() && !peer.endpoint.equals(from)) {
-            moves.seen(peer, from, socket, natBits, context.now());
+            moves.seen(peer, from, socket, natBits, proof, context.now());
             heartbeats.ask(peer);
             return;
         }

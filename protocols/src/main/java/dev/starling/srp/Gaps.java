@@ -97,7 +97,8 @@ final class Gaps {
     }
 
     /** Asks for a packet now, because the application wants it. */
-    void fetch(Bytes packetId) {
+    void fetch(Bytes messageId) {
+        Bytes packetId = publishHandler.firstMissing(messageId);
         if (packetId.length() == ID_LENGTH && !publishHandler.knows(packetId) && gaps.size() < GAPS_MAX) {
             gaps.put(packetId, new Gap(null, context.now()));
             nextNs = context.now();

@@ -31,11 +31,16 @@ final class Greetings {
     private final SrpContext context;
     private final Feeds feeds;
     private final ExpiringMap<Bytes, Boolean> keyed;
-    private @Nullable Bytes secret;
+    /** The same in every life: neighbours that do not notice a restart go on with the tokens that they have. */
+    private final byte[] secret;
 
     Greetings(SrpContext context, Feeds feeds) {
         this.context = context;
         this.feeds = feeds;
+        secret = Hashes.hkdfSha256(
+                context.setup.identity().seed().shared(),
+                Bytes.utf8("starling srp tokens").shared(),
+                SECRET_BYTES);
         keyed = new ExpiringMap<>(KEYED_SHARE * context.config.limits().peers());
     }
 
@@ -59,13 +64,8 @@ final class Greetings {
 
     /** What notes from this endpoint have to begin with: who forges it as a source never learns that. */
     long tokenFor(Endpoint from) {
-        Bytes key = secret;
-        if (key == null) {
-            key = context.randomBytes(SECRET_BYTES);
-            secret = key;
-        }
         byte[] port = {(byte) (from.port() >> 8), (byte) from.port()};
-        long hash = ByteBuffer.wrap(Hashes.sha256(key.shared(), port, from.ip().toArray()))
+        long hash = ByteBuffer.wrap(Hashes.sha256(secret, port, from.ip().toArray()))
                 .getLong();
         return hash >>> (Long.SIZE - Byte.SIZE * Note.TOKEN_BYTES) | 1;
     }

@@ -23,12 +23,24 @@ final class Groups {
                     keys,
                     Groups.cipher(keys),
                     keys.isStrict()
-                            ? new Strict(new StrictSeal(keys.sharedKey(), idOf(keys)), new ReplayWindow())
+                            ? new Strict(
+                                    new StrictSeal(keys.sharedKey(), idOf(keys)),
+                                    new ReplayWindow(),
+                                    new ReplayWindow())
                             : null);
         }
     }
 
-    record Strict(StrictSeal seal, ReplayWindow window) {}
+    /** @param direct a window of their own for messages to us alone, which would push the others out */
+    record Strict(StrictSeal seal, ReplayWindow published, ReplayWindow direct) {
+        /** A published letter is our own, or has been here before. */
+        void know(Bytes sealed) {
+            Bytes name = seal.name(sealed);
+            if (name != null) {
+                published.know(name);
+            }
+        }
+    }
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
     private Bytes marks = GroupMarks.of(List.of());

@@ -44,12 +44,17 @@ final class Multicast {
         return sendTo(packet, targets(packet, ignore, except));
     }
 
-    /** Passes a message on: to those who have chosen us as a feeder, and at random to those who choose none. */
+    /**
+     * Passes a message on: to those who have chosen us as a feeder, and at random to those who choose none. An indexed peer draws among all,
+     * since it may be the only way between parts of the network that feed themselves.
+     */
     void relay(SrpPacket packet, Endpoint from) {
         List<KnownPeer> chosen = fed(from);
-        if (context.peers.anyUnchoosing()) {
+        boolean all = context.setup.indexed() || !feeds.chooses();
+        int spare = context.config.relay().fanout() + 2;
+        if (all || context.peers.anyUnchoosing()) {
             for (KnownPeer peer : targets(packet, List.of(from), List.of())) {
-                if (!peer.choosesFeeders) {
+                if (!peer.choosesFeeders || (all && !chosen.contains(peer) && (peer.lonely || spare-- > 0))) {
                     chosen.add(peer);
                 }
             }
@@ -57,11 +62,11 @@ final class Multicast {
         sendTo(packet, chosen);
     }
 
-    /** Sends a message only to some of those who choose no feeders; the others find what they lack by comparing. */
+    /** Sends a message to some of those who do not find by comparing with us what they lack. */
     void atRandom(SrpPacket packet) {
-        if (context.peers.anyUnchoosing()) {
+        if (!feeds.chooses() || context.peers.anyUnchoosing()) {
             List<KnownPeer> chosen = targets(packet, List.of(), List.of());
-            chosen.removeIf(peer -> peer.choosesFeeders);
+            chosen.removeIf(peer -> peer.choosesFeeders && feeds.chooses());
             sendTo(packet, chosen);
         }
     }

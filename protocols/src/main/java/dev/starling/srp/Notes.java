@@ -37,8 +37,7 @@ final class Notes {
         switch (note) {
             case null -> context.reject(SrpRejection.BAD_BODY, "note");
             case Note.Feed(boolean on) -> {
-                feeds.feed(sender, on);
-                if (on) {
+                if (feeds.feed(sender, on)) {
                     context.send(sender, new Note.Feeding(), SendClass.CONTROL);
                 }
             }

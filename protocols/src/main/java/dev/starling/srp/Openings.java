@@ -95,13 +95,8 @@ final class Openings {
         delivered.forEach(context.now(), (id, yes) -> visitor.accept(id));
     }
 
-    /** A message of an earlier life is in the cache: its letter is not to be let through again. */
-    void remember(Sealed sealed) {
-        Groups.Strict strict = sealed.group().strict();
-        StrictSeal.Signed signed = strict == null ? null : strict.seal().open(sealed.message());
-        if (strict != null && signed != null) {
-            strict.window().admit(signed);
-        }
+    boolean wasDelivered(Bytes packetId) {
+        return delivered.contains(packetId, context.now());
     }
 
     /**
@@ -144,7 +139,7 @@ final class Openings {
             context.reject(SrpRejection.STALE, "letter");
             return false;
         }
-        if (!strict.window().admit(signed)) {
+        if (!(signed.letter().direct() ? strict.direct() : strict.published()).admit(signed)) {
             context.reject(SrpRejection.DUPLICATE, "letter");
             return false;
         }

@@ -10,7 +10,6 @@ import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +52,19 @@ final class PublishHandler {
     /** Whether the packet is cached, or was seen so lately that it is not wanted again. */
     boolean knows(Bytes packetId) {
         return context.cache.get(packetId) != null || context.seenPackets.contains(packetId, context.now());
+    }
+
+    /** The first packet of a message that is not in the cache; the id itself where that is not, or where all are. */
+    Bytes firstMissing(Bytes packetId) {
+        SrpPacket packet = context.cache.get(packetId);
+        for (int index = 0; packet != null && packet.index() == index && SrpPacket.isSet(packet.nextId()); index++) {
+            Bytes next = packet.nextId();
+            packet = context.cache.get(next);
+            if (packet == null) {
+                return next;
+            }
+        }
+        return packetId;
     }
 
     /** Whether the fragment after this one waits for its predecessors here. */
@@ -208,11 +220,15 @@ final class PublishHandler {
             if (packet == null || packet.index() > 0 || !Groups.idOf(packet).equals(group)) {
                 continue;
             }
-            if (context.seenPackets.contains(id, context.now())) {
+            if (context.seenPackets.contains(id, context.now()) && !openings.wasDelivered(id)) {
                 deliver(packet);
-            } else if (packet.index() == 0 && keys.isStrict()) {
-                // The cache keeps a single packet from coming again, but fragments can be given another head.
-                Optional.ofNullable(whole(packet)).ifPresent(openings::remember);
+                continue;
+            }
+            // The cache knows its packets, but anybody can cut the same letter into others.
+            Groups.Strict strict = context.groups.of(keys).strict();
+            Openings.Sealed sealed = strict == null ? null : whole(packet);
+            if (strict != null && sealed != null) {
+                strict.know(sealed.message());
             }
         }
     }

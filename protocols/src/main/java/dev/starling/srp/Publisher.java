@@ -156,7 +156,11 @@ final class Publisher {
         int lifeMs = direct ? DIRECT_LIFE_MS : (int) (Lifetime.ns(frame.ttlMs()) / 1_000_000);
         StrictSeal.Letter letter =
                 new StrictSeal.Letter(direct, context.epochMs() + lifeMs, lifeMs, eventHash, about, message);
-        return strict.seal().seal(identity, letter, context.random());
+        Bytes sealed = strict.seal().seal(identity, letter, context.random());
+        if (!direct) {
+            strict.know(sealed);
+        }
+        return sealed;
     }
 
     /** One more than the predecessor's clock, and beyond its other successors (§2). */

@@ -40,6 +40,9 @@ final class Reconciliations {
     private static final long REST_NS = 100 * MS;
 
     private static final long MORE_NS = 600 * MS;
+    /** How long after a probe symbols may be its answer. */
+    private static final long ANSWER_NS = 5000 * MS;
+
     /** Ids that are gone through a second, some 10 % of a core; and by one peer's notes. */
     private static final long WORK_PER_SECOND = 1_000_000;
 
@@ -80,6 +83,7 @@ final class Reconciliations {
     void probe(KnownPeer peer, boolean answer) {
         Note.Probe probe = new Note.Probe(
                 answer, hash(), context.cache.packets(), context.cache.tally().encode());
+        peer.syncAnswersUntilNs = context.now() + ANSWER_NS;
         context.send(peer, probe, SendClass.CONTROL);
     }
 
@@ -96,7 +100,7 @@ final class Reconciliations {
         return open.containsKey(peer);
     }
 
-    /** How many ids differed at the latest comparison; then 0 until the next. */
+    /** How many ids differed at the latest comparison, without those that are being handed over; then 0 until the next. */
     int takeLastDifference() {
         int difference = lastDifference;
         lastDifference = 0;
@@ -145,14 +149,26 @@ final class Reconciliations {
         }
     }
 
-    /** A small note makes us go through the whole cache: no peer gets more than its share of that. */
+    /** A small note makes us go through the whole cache: no peer gets more than its share of that, nor all together. */
     private boolean mayWork(KnownPeer peer, int symbols) {
-        long cost = Math.min(WORK_PER_SECOND / PEER_SHARE, context.cache.packets() + 4L * symbols + 1);
-        if (workFor.take(peer.id, cost, context.now()) && work.take(cost, context.now())) {
-            return true;
+        return allowed(
+                peer, workFor.take(peer.id, cost(symbols), context.now()) && work.take(cost(symbols), context.now()));
+    }
+
+    /** What we have asked for ourselves counts against that peer's share only: others cannot use it up. */
+    private boolean mayDecode(KnownPeer peer, int symbols) {
+        return allowed(peer, workFor.take(peer.id, cost(symbols), context.now()));
+    }
+
+    private long cost(int symbols) {
+        return Math.min(WORK_PER_SECOND / PEER_SHARE, context.cache.packets() + 4L * symbols + 1);
+    }
+
+    private boolean allowed(KnownPeer peer, boolean taken) {
+        if (!taken) {
+            context.reject(SrpRejection.RATE, "sketches for " + peer.endpoint);
         }
-        context.reject(SrpRejection.RATE, "sketches for " + peer.endpoint);
-        return false;
+        return taken;
     }
 
     void onSymbols(KnownPeer peer, Note.Symbols note) {
@@ -163,12 +179,19 @@ final class Reconciliations {
             return;
         }
         Incoming before = open.get(peer);
+        if (before == null && context.now() >= peer.syncAnswersUntilNs) {
+            context.reject(SrpRejection.UNSOLICITED, "symbols");
+            return;
+        }
         if (before == null && open.size() >= OPEN_MAX && note.symbols().size() < note.end()) {
             context.reject(SrpRejection.TABLE_FULL, "sketches");
             return;
         }
         Incoming incoming = before;
         if (incoming == null || incoming.salt != note.salt() || incoming.hash != note.hash()) {
+            if (before != null && !mayDecode(peer, note.end())) {
+                return;
+            }
             incoming = new Incoming(note.salt(), note.hash());
             incoming.attempts = before == null ? 0 : before.attempts;
         }
@@ -189,7 +212,7 @@ final class Reconciliations {
     private void decode(KnownPeer peer, Incoming incoming) {
         open.remove(peer);
         int count = incoming.symbols.length;
-        if (!peer.direct() || !mayWork(peer, count)) {
+        if (!peer.direct() || !mayDecode(peer, count)) {
             return;
         }
         Sketch.Difference difference =
@@ -213,8 +236,8 @@ final class Reconciliations {
 
     private void settle(KnownPeer peer, long salt, Sketch.Difference difference) {
         List<Long> names = difference.theirs();
-        lastDifference = difference.ours().size() + names.size();
-        handovers.plan(peer, difference.ours());
+        boolean giving = handovers.plan(peer, difference.ours());
+        lastDifference = names.size() + (giving ? 0 : difference.ours().size());
         for (int at = 0; at < names.size(); at += Note.NAMES_MAX) {
             List<Long> some = names.subList(at, Math.min(names.size(), at + Note.NAMES_MAX));
             context.send(peer, new Note.Want(salt, some), SendClass.CONTROL);

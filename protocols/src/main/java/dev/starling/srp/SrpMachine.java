@@ -378,8 +378,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final class IntakeEvents implements PublishHandler.Listener {
         @Override
         public void accepted(SrpPacket packet, Origin origin) {
+            KnownPeer sender = sender(origin);
             if (origin.live()) {
-                feeds.fresh(packet.packetId(), sender(origin));
+                feeds.fresh(packet.packetId(), sender);
+            }
+            // A publisher sends to some who have not asked; whoever else does has found that we lack it.
+            if (sender != null && (!origin.live() || packet.hops() > 1)) {
+                feeds.helped(sender);
             }
             comparisons.accepted(origin.live(), feeds.areEnough() && !context.peers.anyUnchoosing());
             gaps.linked(packet, origin);

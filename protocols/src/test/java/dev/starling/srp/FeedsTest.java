@@ -6,7 +6,6 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.sketch.Note;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,31 +39,24 @@ class FeedsTest {
     }
 
     private List<Lan.Node> sendersTo(Lan.Node to) {
-        return lan.nodes.stream()
+        return peers().stream()
                 .filter(node -> Puppet.sent(node, SrpType.PUBLISH).stream()
                         .anyMatch(sent -> sent.to().equals(to.main)))
                 .toList();
     }
 
     @Test
-    void forwarding_alone_reaches_everybody_from_the_oldest_peer_and_the_newest_for_three_datagrams_each() {
+    void feeders_alone_reach_everybody_from_the_oldest_peer_and_the_newest_for_three_datagrams_each() {
+        lan.nodes.get(0).dead = true;
+        lan.nodes.get(1).dead = true;
         for (Lan.Node by : List.of(peers().getFirst(), peers().getLast())) {
             String text = publish(by);
             assertThat(peers()).allMatch(node -> node == by || node.delivered().contains(text));
-            assertThat(lan.nodes.stream()
+            assertThat(peers().stream()
                             .mapToInt(node -> Puppet.sent(node, SrpType.PUBLISH).size())
                             .sum())
                     .isLessThanOrEqualTo(3 * lan.nodes.size() + 8);
         }
-    }
-
-    @Test
-    void seeds_feed_nobody_who_has_others() {
-        publish(peers().getFirst());
-        assertThat(Stream.of(lan.nodes.get(0), lan.nodes.get(1))
-                        .flatMap(seed -> Puppet.sent(seed, SrpType.PUBLISH).stream())
-                        .map(Puppet.Sent::to))
-                .isSubsetOf(lan.nodes.get(0).main, lan.nodes.get(1).main);
     }
 
     @Test
@@ -114,5 +106,41 @@ class FeedsTest {
         assertThat(node.delivered()).isEmpty();
         node.command(new SrpCommand.Stop());
         assertThat(node.delivered()).containsExactly("soon");
+    }
+
+    @Test
+    void a_peer_that_is_back_at_its_address_before_anybody_has_missed_it_catches_up_and_is_fed() {
+        Lan.Node before = peers().getLast();
+        publish(peers().getFirst());
+        List<SrpPacket> kept = before.all(SrpEvent.Stored.class).stream()
+                .map(SrpEvent.Stored::packet)
+                .toList();
+        SrpState state = new SrpState(before.machine.state().peers(), kept, 0);
+        before.dead = true;
+        String missed = publish(peers().getFirst());
+        lan.run(4 * SECOND);
+        Lan.Node after = lan.restart(before);
+        after.command(new SrpCommand.Restore(state));
+        after.command(new SrpCommand.Join(Lan.KEYS));
+        lan.run(3 * SECOND);
+        assertThat(after.delivered()).containsExactly(missed);
+        assertThat(after.count("rejected.unsolicited")).isZero();
+        publish(peers().getFirst());
+        assertThat(sendersTo(after)).hasSizeGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void two_sites_that_reach_only_the_seeds_and_themselves_hear_each_other_at_once() {
+        Lan sites = Lan.of(2, 12, SrpConfig.DEFAULT);
+        sites.weather = (from, to) -> {
+            int one = from.ip().ipv4() & 0xff;
+            int other = to.ip().ipv4() & 0xff;
+            return one <= 2 || other <= 2 || one % 2 == other % 2 ? List.of(20 * Lan.MS) : List.of();
+        };
+        sites.run(60 * SECOND);
+        sites.nodes.get(2).command(new SrpCommand.Publish(1, Lan.KEYS, null, Bytes.utf8("over"), null, 0, false));
+        sites.run(200 * Lan.MS);
+        assertThat(sites.nodes.stream().skip(3))
+                .allMatch(node -> node.delivered().contains("over"));
     }
 }

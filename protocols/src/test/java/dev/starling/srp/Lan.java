@@ -188,6 +188,17 @@ final class Lan {
         return node;
     }
 
+    /** Another life of a node: the same identity at the same address. */
+    Node restart(Node before) {
+        before.dead = true;
+        int place = nodes.indexOf(before);
+        Node node = new Node(place + 1, false, SrpConfig.DEFAULT);
+        // Its chances are others than in the first life.
+        node.random.nextLong();
+        nodes.set(place, node);
+        return node;
+    }
+
     Node seedNode() {
         return seedNode(SrpConfig.DEFAULT);
     }

@@ -54,9 +54,9 @@ class MulticastTest {
             }
             byId.values().forEach(sent -> {
                 assertThat(sent).extracting(Puppet.Sent::to).doesNotHaveDuplicates();
-                // The two seeds pass it to more members of the group, and get it from their feeders besides.
+                // The two seeds pass it to more members of the group.
                 boolean seed = lan.nodes.indexOf(node) < 2;
-                assertThat(sent).hasSizeLessThanOrEqualTo(seed ? 4 + 16 : 5 + 2);
+                assertThat(sent).hasSizeLessThanOrEqualTo(seed ? 4 + 16 : 5);
                 assertThat(sent)
                         .extracting(each -> each.packet().hops())
                         .containsOnly(sent.getFirst().packet().hops());

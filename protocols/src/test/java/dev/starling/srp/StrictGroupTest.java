@@ -133,4 +133,35 @@ class StrictGroupTest {
         eveSends(bob, Puppet.sent(ann, SrpType.STREAM).getFirst().packet().message());
         assertThat(bob.delivered()).isEmpty();
     }
+
+    @Test
+    void nor_is_a_single_packet_that_somebody_has_cut_into_a_head_and_a_fragment() {
+        List<SrpPacket> packets = say("short", 0);
+        Bytes sealed = packets.getFirst().message();
+        Bytes json = Bytes.utf8("{\"meta\":{},\"ts\":1,\"size\":" + sealed.length() + ",\"indexes\":1}");
+        Bytes headId = PacketIds.first(json);
+        SrpPacket.Builder packet = packets.getFirst().with();
+        Lan.Node again = member(packets);
+        for (Lan.Node to : List.of(again, ann)) {
+            eve.say(
+                    to,
+                    packet.index(0)
+                            .message(json)
+                            .packetId(headId)
+                            .previousId(SrpPacket.UNSET)
+                            .build());
+            eve.say(
+                    to,
+                    packet.index(1)
+                            .message(sealed)
+                            .packetId(PacketIds.next(headId, sealed))
+                            .previousId(headId)
+                            .build());
+        }
+        lan.run(SECOND);
+        assertThat(again.machine.cachePackets()).isEqualTo(3);
+        assertThat(again.delivered()).isEmpty();
+        assertThat(ann.delivered()).isEmpty();
+        assertThat(bob.delivered()).containsExactly("short");
+    }
 }

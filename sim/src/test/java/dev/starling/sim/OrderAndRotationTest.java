@@ -8,6 +8,7 @@ import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PublishOptions;
+import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpConfig;
 import java.time.Duration;
@@ -120,5 +121,19 @@ class OrderAndRotationTest {
         assertThat(eves).isEmpty();
         assertThatThrownBy(() -> ann.cluster("club", "secret").rotate(next, staying))
                 .hasMessageContaining("keys.strict()");
+    }
+
+    @Test
+    void a_handler_that_takes_long_loses_nothing_while_something_waits() {
+        Subscription ordered = bob.cluster(KEYS).subscribeInOrder(Duration.ofMillis(10), message -> {
+            read.add(message.text());
+            world.sleep(Duration.ofSeconds(10));
+        });
+        say(ann, "orphan", PublishOptions.DEFAULT.after(Bytes.fromHex("ab".repeat(32))));
+        world.run(Duration.ofSeconds(9));
+        say(ann, "next", PublishOptions.DEFAULT);
+        world.run(MOMENT);
+        assertThat(read).containsExactly("orphan", "next");
+        assertThat(ordered.dropped()).isZero();
     }
 }

@@ -10,7 +10,11 @@ import dev.starling.peer.host.WorldDriver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** A subscription in causal order whose patience ends. One handler does everything with the order; another only tells it that time passes. */
@@ -22,20 +26,36 @@ final class Ordered implements Subscription {
 
     private static final Duration LONG = Duration.ofDays(3650);
 
+    private static final long WAITING_BYTES_MAX = 32 << 20;
+
+    private record Task(int bytes, Runnable body) {}
+
     private record Waiting(Bytes packetId, long untilBeat) {}
 
     private final CausalOrder order;
-    private final Mailbox<Runnable> tasks;
+    private final Mailbox<Task> tasks;
     private final WaitPoint changed;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private long beat;
+    /** The sizes of the messages that wait. Looked up, never iterated. */
+    private final Map<Bytes, Integer> sizes = new HashMap<>();
+    /** Counted by the clock, so that a slow handler's queue does not fill with beats. */
+    private final AtomicLong beats = new AtomicLong();
+
+    private final AtomicLong droppedAtBeat = new AtomicLong(-1);
+    private long waitingBytes;
     private volatile boolean someWait;
     private volatile boolean closed;
 
     Ordered(WorldDriver driver, String name, Duration patience, Consumer<Message> handler, Consumer<Ordered> onClose) {
-        order = CausalOrder.of(handler, WAITING_MAX, REMEMBERED_MAX);
+        order = CausalOrder.of(
+                message -> {
+                    waitingBytes -= Objects.requireNonNullElse(sizes.remove(message.packetId()), 0);
+                    handler.accept(message);
+                },
+                WAITING_MAX,
+                REMEMBERED_MAX);
         changed = driver.waitPoint();
-        tasks = new Mailbox<>(driver, name, Runnable::run, ended -> {
+        tasks = new Mailbox<>(driver, name, task -> task.body().run(), Task::bytes, ended -> {
             closed = true;
             changed.signal();
             onClose.accept(this);
@@ -45,12 +65,17 @@ final class Ordered implements Subscription {
 
     private void tellTime(Duration part) {
         while (changed.await(() -> someWait || closed, LONG) && !changed.await(() -> closed, part)) {
-            tasks.put(this::beat);
+            long beat = beats.incrementAndGet();
+            long dropped = tasks.dropped();
+            // One waits in the queue at most, unless a full queue may have dropped it.
+            if (droppedAtBeat.getAndSet(dropped) != dropped) {
+                tasks.put(new Task(0, () -> release(beat)));
+            }
         }
     }
 
-    private void beat() {
-        beat++;
+    private void release(long beat) {
+        droppedAtBeat.set(-1);
         while (!waiting.isEmpty() && waiting.getFirst().untilBeat() <= beat) {
             order.release(waiting.removeFirst().packetId());
         }
@@ -61,20 +86,28 @@ final class Ordered implements Subscription {
     }
 
     void put(Message message) {
-        tasks.put(() -> {
-            int before = order.waiting();
-            order.accept(message);
-            if (order.waiting() > before || before == WAITING_MAX) {
-                waiting.add(new Waiting(message.packetId(), beat + BEATS + 1));
-                someWait = true;
-                changed.signal();
-            }
-        });
+        tasks.put(new Task(message.payload().length(), () -> take(message)));
+    }
+
+    private void take(Message message) {
+        Bytes id = message.packetId();
+        order.accept(message);
+        if (order.waits(id) && sizes.putIfAbsent(id, message.payload().length()) == null) {
+            waitingBytes += message.payload().length();
+            waiting.add(new Waiting(id, beats.get() + BEATS + 1));
+            someWait = true;
+            changed.signal();
+        }
+        while (!waiting.isEmpty()
+                && (waitingBytes > WAITING_BYTES_MAX
+                        || !order.waits(waiting.getFirst().packetId()))) {
+            order.release(waiting.removeFirst().packetId());
+        }
     }
 
     /** These messages will not come, and nothing waits for them. */
     void assume(List<Bytes> packetIds) {
-        tasks.put(() -> packetIds.forEach(order::assume));
+        tasks.put(new Task(0, () -> packetIds.forEach(order::assume)));
     }
 
     @Override

@@ -19,6 +19,8 @@ public final class ReplayWindow {
 
     private record Ending(Row row, long endsMs) {}
 
+    private static final Ending UNCHECKED = new Ending(new Row(Bytes.EMPTY, 0), Long.MIN_VALUE);
+
     private final SequencedMap<Bytes, Ending> letters = new LinkedHashMap<>();
     private final SequencedMap<Row, Long> floors = new LinkedHashMap<>();
 
@@ -36,6 +38,17 @@ public final class ReplayWindow {
                 || letters.putIfAbsent(key, new Ending(row, letter.endsMs())) != null) {
             return false;
         }
+        forgetOldest();
+        return true;
+    }
+
+    /** The letter with this {@linkplain StrictSeal#name name} has been here before. Nobody has checked it, so it raises no floor. */
+    public void know(Bytes name) {
+        letters.putIfAbsent(name, UNCHECKED);
+        forgetOldest();
+    }
+
+    private void forgetOldest() {
         if (letters.size() > LETTERS_MAX) {
             Ending oldest = letters.pollFirstEntry().getValue();
             floors.putLast(oldest.row(), Math.max(oldest.endsMs(), floors.getOrDefault(oldest.row(), Long.MIN_VALUE)));
@@ -43,6 +56,5 @@ public final class ReplayWindow {
                 floors.pollFirstEntry();
             }
         }
-        return true;
     }
 }

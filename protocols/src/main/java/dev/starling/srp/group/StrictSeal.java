@@ -75,6 +75,14 @@ public final class StrictSeal {
         return Bytes.concat(purpose, Bytes.wrap(hash)).shared();
     }
 
+    /** Author and nonce as a letter of this group names them, unchecked; null for anything else. */
+    public @Nullable Bytes name(Bytes sealed) {
+        byte[] plain = box.open(sealed.shared());
+        return plain == null || plain.length < PAYLOAD_AT
+                ? null
+                : Bytes.concat(Bytes.of(plain, 0, KEY_BYTES), sealed.slice(0, SecretBox.NONCE_BYTES));
+    }
+
     /** Null when it is not of this group, or not as its author has signed it. */
     public @Nullable Signed open(Bytes sealed) {
         byte[] plain = box.open(sealed.shared());

@@ -30,6 +30,10 @@ public final class Feeds {
 
     private static final long USELESS_NS = 60_000 * MS;
 
+    private static final long GUEST_NS = 600_000 * MS;
+    private static final int FED_MAX = 64;
+    private static final int FED_BY_INDEXED_MAX = 2048;
+
     /** What feeds need of their peer. */
     public interface Surroundings {
         long now();
@@ -67,12 +71,16 @@ public final class Feeds {
     private final boolean indexed;
     private final List<Feeder> feeders = new ArrayList<>(0);
     private final SequencedSet<KnownPeer> fed = new LinkedHashSet<>(0);
+    /** One more, who has brought a packet before the feeders: it may be the only way from another part of the network. */
+    private @Nullable KnownPeer guest;
+
+    private long guestUntilNs;
     private @Nullable Bytes watched;
     private long watchedUntilNs = Env.NEVER;
     private long nextNs = Env.NEVER;
 
     /**
-     * @param wanted how many feeders; with 0 packets are taken from whoever draws this peer
+     * @param wanted how many feeders; with 0 this peer feeds nobody, and takes packets from whoever draws it
      * @param indexed whether this peer is: then as many indexed peers feed it besides
      */
     public Feeds(PeerTable peers, Surroundings around, int wanted, boolean indexed) {
@@ -92,17 +100,18 @@ public final class Feeds {
         return fed;
     }
 
-    /** A peer says whether we are one of its feeders. */
-    public void feed(KnownPeer peer, boolean on) {
-        if (on) {
-            fed.add(peer);
-        } else {
+    /** A peer says whether we are one of its feeders; returns whether we are. */
+    public boolean feed(KnownPeer peer, boolean on) {
+        if (!on) {
             fed.remove(peer);
+        } else if (chooses() && fed.size() < (indexed ? FED_BY_INDEXED_MAX : FED_MAX)) {
+            fed.add(peer);
         }
+        return fed.contains(peer);
     }
 
     public boolean isFeeder(KnownPeer peer) {
-        return find(peer) != null;
+        return peer == guest || find(peer) != null;
     }
 
     private @Nullable Feeder find(@Nullable KnownPeer peer) {
@@ -144,6 +153,7 @@ public final class Feeds {
     }
 
     public void disconnected(KnownPeer peer) {
+        guest = guest == peer ? null : guest;
         fed.remove(peer);
         if (feeders.remove(find(peer))) {
             nextNs = around.now();
@@ -151,7 +161,7 @@ public final class Feeds {
     }
 
     private boolean fits(KnownPeer peer) {
-        return peer.takesNotes() && around.alive(peer) && peer.shunnedUntilNs <= around.now() && !isFeeder(peer);
+        return peer.choosesFeeders && around.alive(peer) && peer.shunnedUntilNs <= around.now() && !isFeeder(peer);
     }
 
     private int count(boolean ofIndexed) {
@@ -166,6 +176,9 @@ public final class Feeds {
     public void choose() {
         if (!chooses()) {
             return;
+        }
+        if (around.now() >= guestUntilNs) {
+            endVisit();
         }
         List<KnownPeer> more;
         while (count(false) < wanted
@@ -202,10 +215,34 @@ public final class Feeds {
         around.ask(feeder.peer, true);
     }
 
+    private void askAnew(Feeder feeder) {
+        feeder.agreed = false;
+        feeder.asks = 0;
+        ask(feeder);
+    }
+
     private void dismiss(Feeder feeder, long forNs) {
         feeders.remove(feeder);
         feeder.peer.shunnedUntilNs = around.now() + forNs;
         around.ask(feeder.peer, false);
+    }
+
+    /** A peer has mended a miss of our feeders. It gets a place of its own, not one of theirs: anybody can bring junk first. */
+    public void helped(KnownPeer peer) {
+        if (chooses() && !peer.indexed && fits(peer) && around.now() - peer.directNs >= SILENT_NS) {
+            endVisit();
+            guest = peer;
+            guestUntilNs = around.now() + GUEST_NS;
+            around.ask(peer, true);
+        }
+    }
+
+    private void endVisit() {
+        KnownPeer leaving = guest;
+        guest = null;
+        if (leaving != null) {
+            around.ask(leaving, false);
+        }
     }
 
     /** A packet that is spreading has come for the first time. */
@@ -271,12 +308,16 @@ public final class Feeds {
             if (++feeder.strikes >= STRIKES_MAX && peers.anyDirect(this::fits)) {
                 dismiss(feeder, USELESS_NS);
             } else {
-                feeder.agreed = false;
-                feeder.asks = 0;
-                ask(feeder);
+                askAnew(feeder);
             }
         }
-        if (missing > 0) {
+        if (missing > 0 || !areEnough()) {
+            // Those that we feed ourselves owe nothing, and may be gone as well.
+            feeders.stream()
+                    .filter(feeder -> feeder.agreed
+                            && fed.contains(feeder.peer)
+                            && !feeder.peer.heardSince(around.now() - 2 * WATCH_NS))
+                    .forEach(this::askAnew);
             choose();
         }
         around.watched(missing);

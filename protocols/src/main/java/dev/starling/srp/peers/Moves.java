@@ -16,7 +16,7 @@ public final class Moves {
 
     private static final long FORGOTTEN_NS = 10 * SECOND;
 
-    private record Place(Endpoint endpoint, int socket, int natBits, long sinceNs) {}
+    private record Place(Endpoint endpoint, int socket, int natBits, Proof proof, long sinceNs) {}
 
     private final PeerTable peers;
     private final ExpiringMap<Bytes, Place> places = new ExpiringMap<>(MAX);
@@ -26,8 +26,8 @@ public final class Moves {
     }
 
     /** A peer has proven to be there, too; it is to be asked where it was. */
-    public void seen(KnownPeer peer, Endpoint endpoint, int socket, int natBits, long now) {
-        places.put(peer.id, new Place(endpoint, socket, natBits, now), now + FORGOTTEN_NS);
+    public void seen(KnownPeer peer, Endpoint endpoint, int socket, int natBits, Proof proof, long now) {
+        places.put(peer.id, new Place(endpoint, socket, natBits, proof, now), now + FORGOTTEN_NS);
         peer.elsewhere = endpoint;
     }
 
@@ -49,6 +49,8 @@ public final class Moves {
         peers.move(peer, place.endpoint(), place.socket());
         peer.provenNs = place.sinceNs();
         peer.natBits = place.natBits();
+        peer.proof = place.proof();
+        peer.proofsAsked = 0;
         return true;
     }
 

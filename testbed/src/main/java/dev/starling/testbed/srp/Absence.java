@@ -37,7 +37,9 @@ final class Absence {
     private static final int DAY_S = 24 * HOUR_S;
     private static final int STAY_S = 8 * HOUR_S;
     private static final long ASKED_MS = Duration.ofHours(36).toMillis();
-    private static final long SHORT_MS = Duration.ofHours(2).toMillis();
+    /** Lives that are over before the day is: two hours, the default, and thirteen hours. */
+    private static final long[] ENDING_MS = {2 * HOUR_S * 1000L, 0, 13 * HOUR_S * 1000L};
+
     private static final int ENDING = 10;
     private static final int JUNK_CLUSTERS = 8;
     private static final int JUNK_A_SECOND = 200;
@@ -180,7 +182,7 @@ final class Absence {
         town.run(10);
         for (int i = 0; i < packets + 2 * ENDING; i++) {
             bob.group = groups.get(i % groups.size());
-            long ttlMs = i < packets ? ASKED_MS : i % 2 == 0 ? SHORT_MS : 0;
+            long ttlMs = i < packets ? ASKED_MS : ENDING_MS[i % ENDING_MS.length];
             (i < packets ? lasting : ending).add(bob.publish(Bytes.utf8("letter " + i), ttlMs));
             town.simulator.run(Duration.ofMillis(20));
         }

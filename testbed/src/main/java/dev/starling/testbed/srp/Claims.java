@@ -237,7 +237,7 @@ public final class Claims {
         Absence.Day day = series(at + "a day", 1, run).getFirst();
         tell(
                 name + "-found",
-                at + "of " + Figure.number(letters) + " packets, found after 24 h",
+                at + "of " + Figure.number(letters) + " packets for 36 h, found after 24 h",
                 DOCUMENT,
                 day.found(),
                 "",
@@ -316,7 +316,14 @@ public final class Claims {
                 String what = percent + " % " + attack.word() + ": honest deliveries within 5 s";
                 List<Siege.Result> all = series(what, runs, seed -> Siege.run(attack, SIEGED, percent / 100.0, seed));
                 double delivered = mean(all, Siege.Result::delivered);
-                tell(attack.word() + "-" + percent, what, OURS, 100 * delivered, "%", NONE, runs);
+                tell(
+                        attack.word() + "-" + percent,
+                        what,
+                        OURS,
+                        100 * delivered,
+                        "%",
+                        percent < 50 ? atLeast(95) : NONE,
+                        runs);
                 points.add(new Plot.Point(percent, delivered));
                 every.addAll(all);
             }

@@ -1,6 +1,5 @@
 package dev.starling.testbed.srp;
 
-import java.util.Objects;
 import dev.starling.identity.Identity;
 import dev.starling.sim.LinkModel;
 import dev.starling.sim.NatKind;
@@ -14,6 +13,7 @@ import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
