@@ -13,6 +13,11 @@ final class Arrivals {
         first.putIfAbsent(who, new Arrival(tookNs, hops));
     }
 
+    /** What was noted already has gone on until then. */
+    void lasted(int who, long tookNs) {
+        first.computeIfPresent(who, (same, known) -> new Arrival(tookNs, known.hops()));
+    }
+
     boolean has(int who) {
         return first.containsKey(who);
     }

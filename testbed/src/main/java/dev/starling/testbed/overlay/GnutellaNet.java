@@ -153,8 +153,8 @@ final class GnutellaNet implements OverlayNet {
         byGuid.clear();
         fetching.clear();
         paths.clear();
-        for (Searches.Search search :
-                searches.begin(servents.keySet(), world.elapsed().toNanos())) {
+        for (Searches.Search search : searches.begin(
+                servents.keySet(), this::isLinked, world.elapsed().toNanos())) {
             Servent asker = servents.get(search.asker);
             if (asker != null) {
                 Guid guid = Guid.random(random);
@@ -163,6 +163,11 @@ final class GnutellaNet implements OverlayNet {
                 asker.search(guid, stock.query(search.file));
             }
         }
+    }
+
+    private boolean isLinked(int number) {
+        Servent servent = servents.get(number);
+        return servent != null && servent.degree() > 0;
     }
 
     @Override

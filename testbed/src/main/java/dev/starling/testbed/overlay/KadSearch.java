@@ -95,6 +95,8 @@ final class KadSearch {
         switch (news) {
             case KadNews.Heard(KadPeer peer, int depth) -> {
                 hops = depth + 1;
+                // An address from the asker's own table is there at once, and the lookup goes on.
+                arrivals.lasted(path.number, nowNs - path.beganNs);
                 hosts.number(peer.id())
                         .ifPresent(number -> path.step(nowNs, asker, number, depth + 1, target.commonBits(peer.key())));
             }

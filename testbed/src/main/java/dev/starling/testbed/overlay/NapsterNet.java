@@ -156,14 +156,22 @@ final class NapsterNet implements OverlayNet {
     @Override
     public void begin() {
         paths.clear();
-        for (Searches.Search search :
-                searches.begin(clients.keySet(), world.elapsed().toNanos())) {
+        for (Searches.Search search : searches.begin(
+                clients.keySet(), this::isLoggedIn, world.elapsed().toNanos())) {
             NapsterPeer asker = clients.get(search.asker);
             if (asker != null) {
                 paths.put(search.asker, searches.path(search));
-                asker.search(stock.query(search.file));
+                // Else it would wait half a minute for an answer, and search nothing else meanwhile.
+                if (asker.isLoggedIn()) {
+                    asker.search(stock.query(search.file));
+                }
             }
         }
+    }
+
+    private boolean isLoggedIn(int number) {
+        NapsterPeer client = clients.get(number);
+        return client != null && client.isLoggedIn();
     }
 
     @Override

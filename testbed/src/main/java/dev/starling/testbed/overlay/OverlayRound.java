@@ -12,7 +12,7 @@ package dev.starling.testbed.overlay;
  * @param reached peers that have the message, or searches that found something
  * @param hopsMax over how many links the last came
  * @param latencyMsP50 until half of those reached were; NaN for none
- * @param latencyMsMax until all of those reached were; NaN for none
+ * @param latencyMsMax until all of those reached were, a lookup until its last answer; NaN for none
  * @param messages of the overlay's protocols that were sent meanwhile
  * @param duplicates of these, those that brought what the receiver had
  * @param bytes of all these messages

@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /** The searches of a round: who looks for what, and what was found. Begun by one thread, noted from any. */
 final class Searches {
@@ -37,6 +39,8 @@ final class Searches {
     private final SplittableRandom random;
     /** What each peer shares, those that are gone included. */
     private final Map<Integer, List<Integer>> shares = new ConcurrentHashMap<>();
+    /** Who has come since the last round began. */
+    private final Set<Integer> newcomers = ConcurrentHashMap.newKeySet();
 
     private volatile Map<Integer, Search> byAsker = Map.of();
     private volatile Arrivals arrivals = new Arrivals();
@@ -51,13 +55,20 @@ final class Searches {
     List<Integer> share(int peer) {
         List<Integer> shared = stock.share(peer, random);
         shares.put(peer, shared);
+        newcomers.add(peer);
         return shared;
     }
 
-    /** Draws who searches what that it has not got itself. */
-    synchronized List<Search> begin(Iterable<Integer> alive, long nowNs) {
+    /**
+     * Draws who searches what that it has not got itself.
+     *
+     * @param isIn whether a peer has somebody to ask: a newcomer gets one round for that
+     */
+    synchronized List<Search> begin(Iterable<Integer> alive, IntPredicate isIn, long nowNs) {
         List<Integer> askers = new ArrayList<>();
         alive.forEach(askers::add);
+        askers.removeIf(peer -> newcomers.contains(peer) && !isIn.test(peer));
+        newcomers.clear();
         Map<Integer, Search> drawn = new LinkedHashMap<>();
         while (drawn.size() < A_ROUND && !askers.isEmpty()) {
             int asker = askers.remove(/* index */ random.nextInt(askers.size()));

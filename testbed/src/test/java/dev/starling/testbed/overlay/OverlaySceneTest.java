@@ -59,6 +59,32 @@ class OverlaySceneTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"GNUTELLA", "NAPSTER"})
+    void newcomers_find_what_they_search(OverlayKind kind) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(5);
+                OverlayJob job = job(world, kind)) {
+            job.obey(OverlayControl.parse("join 4"));
+            assertThat(job.round().reached()).isEqualTo(10);
+            assertThat(job.round().reached()).isEqualTo(10);
+            assertThat(job.picture().walks()).anyMatch(walk -> walk.from() >= 12);
+        }
+    }
+
+    @Test
+    void a_round_of_lookups_takes_as_long_as_the_slowest() {
+        try (SimulatedWorld world = SimulatedWorld.seeded(5);
+                OverlayJob job = job(world, OverlayKind.KADEMLIA)) {
+            OverlayPicture picture = after(job);
+            double slowest = picture.walks().stream()
+                    .flatMap(walk -> walk.steps().stream())
+                    .mapToDouble(Step::afterMs)
+                    .max()
+                    .orElseThrow();
+            assertThat(picture.rounds().getLast().latencyMsMax()).isEqualTo(slowest);
+        }
+    }
+
     @Test
     void as_many_peers_begin_anew_when_the_server_is_dead() {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
