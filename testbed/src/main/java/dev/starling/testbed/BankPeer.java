@@ -40,10 +40,29 @@ final class BankPeer {
 
     private static final long AMOUNT_MAX = 100;
     private static final int RECORDED_MAX = 100;
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final Duration DEADLINE_MIN = Duration.ofSeconds(5);
+    private static final Duration DEADLINE_MAX = Duration.ofHours(1);
+    /** For a marker to go one link further, and a report to come back over it. */
+    private static final Duration A_HOP = Duration.ofMillis(300);
 
     /** What a job's banks share. */
-    record Setting(World world, JobTraces traces) {}
+    record Setting(World world, JobTraces traces, Duration deadline) {
+        /** Snapshots get the time that the longest way takes, as far as the job's patience goes. */
+        Setting(World world, JobTraces traces, MainJob.Settings job) {
+            this(world, traces, deadlineOf(job));
+        }
+
+        private static Duration deadlineOf(MainJob.Settings job) {
+            int hops = switch (job.topology().kind()) {
+                case LINE -> job.peers() - 1;
+                case RING -> job.peers() / 2;
+                case FULL, RANDOM -> 1;
+            };
+            // The initiator waits a quarter longer.
+            long mostMs = Math.min(job.patience().toMillis() * 3 / 4, DEADLINE_MAX.toMillis());
+            return Duration.ofMillis(Math.max(DEADLINE_MIN.toMillis(), Math.min(hops * A_HOP.toMillis(), mostMs)));
+        }
+    }
 
     private final Setting setting;
     private final World world;
@@ -75,7 +94,7 @@ final class BankPeer {
         self = Bytes.utf8(label);
         this.random = random;
         bank = new TokenBank(self, TOKENS);
-        SnapshotConfig config = SnapshotConfig.DEFAULT.within(DEADLINE);
+        SnapshotConfig config = SnapshotConfig.DEFAULT.within(setting.deadline());
         machine = ordered
                 ? new ChandyLamportMachine(self, config, bank::state)
                 : new LaiYangMachine(self, config, bank::state);

@@ -24,6 +24,10 @@ final class LinkPlan {
         neighbours.forEach(neighbour -> wanted.add(Topology.Edge.of(peer, neighbour)));
     }
 
+    boolean wants(Topology.Edge edge) {
+        return wanted.contains(edge);
+    }
+
     void left(int peer) {
         wanted.removeIf(edge -> edge.low() == peer || edge.high() == peer);
     }

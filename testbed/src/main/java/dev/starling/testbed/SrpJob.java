@@ -49,7 +49,7 @@ public final class SrpJob implements MainJob {
             this.cluster = cluster;
             this.pinger = pinger;
             bank = new BankPeer(
-                    new BankPeer.Setting(world, traces),
+                    new BankPeer.Setting(world, traces, settings),
                     peer.label(),
                     /* ordered= */ false,
                     new SplittableRandom(settings.seed() * 31 + number));

@@ -60,7 +60,7 @@ public final class StreamJob implements MainJob {
             this.number = number;
             this.peer = peer;
             bank = new BankPeer(
-                    new BankPeer.Setting(world, traces),
+                    new BankPeer.Setting(world, traces, settings),
                     peer.label(),
                     /* ordered= */ true,
                     new SplittableRandom(settings.seed() * 31 + number));
@@ -361,10 +361,16 @@ public final class StreamJob implements MainJob {
     @Override
     public Optional<Duration> ping(int from, int to) {
         Member source = member(from);
-        List<Multiaddr> target = member(to).peer.addresses();
+        Member other = member(to);
+        List<Multiaddr> target = other.peer.addresses();
+        boolean linked = source.links().stream().anyMatch(link -> link.remote().equals(other.peer.peerId()));
         return counts.pinged(Traced.call(traces.tracer(), source.peer.label(), "PING", SpanRecord.Kind.CLIENT, span -> {
             Optional<Duration> rtt = pong(source, target, source.number + "-" + to);
             span.event(rtt.isPresent() ? "PONG" : "no answer", "");
+            if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
+                // The connection was for this ping, and is no link of the topology.
+                hangUp(source, other);
+            }
             return rtt;
         }));
     }

@@ -6,6 +6,7 @@ import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,8 +22,20 @@ class LinksOfTopologyTest {
                 MainJob job = MainJob.of(world, settings, Progress.NONE)) {
             assertThat(job.start()).isTrue();
             job.publish(3, "hello");
+            assertThat(job.ping(0, 6)).isPresent();
             world.run(Duration.ofMinutes(2));
             assertThat(job.links()).isEqualTo(topology.edges(12, new SplittableRandom(1)));
+        }
+    }
+
+    @Test
+    void a_snapshot_has_the_time_for_a_long_line() {
+        MainJob.Settings settings = new MainJob.Settings(
+                MainJob.Transport.TCP, 46, Topology.parse("line"), "0.0.0.0", 1, Duration.ofSeconds(30));
+        try (SimulatedWorld world = SimulatedWorld.seeded(1);
+                MainJob job = MainJob.of(world, settings, Progress.NONE)) {
+            assertThat(job.start()).isTrue();
+            assertThat(job.snapshot(0).orElseThrow().report().processes()).hasSize(46);
         }
     }
 
