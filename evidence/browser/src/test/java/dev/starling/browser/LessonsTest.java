@@ -92,12 +92,14 @@ final class LessonsTest {
             assertThat(words(page, 10, 20)).containsOnly("not yet");
             goOn(page);
             act(page, "Mend the cable");
+            page.waitForSelector("#kinds button[aria-pressed=true]:has-text('SYNC')");
             // The last one may have to ask for it.
             Chromium.sees(page, "#spread-text", "19 of 19");
             page.waitForFunction(
                     "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");
             Chromium.sees(page, "#log", " of 19, by now 19 of 19");
             goOn(page);
+            page.waitForSelector("#kinds button[aria-pressed=false]:has-text('SYNC')");
             act(page, "Let peer 10 speak");
             assertThat(page.textContent("#log")).as("what nobody has asked for").doesNotContain("speed");
             heldAtTheEnd(page, 4);
@@ -106,7 +108,7 @@ final class LessonsTest {
     }
 
     @Test
-    void everybody_has_a_message_that_was_lost_on_many_ways() {
+    void everybody_has_a_message_that_was_lost_on_many_ways(@TempDir Path folder) {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
             Page page = begin(chromium, testbed, "lesson-loss");
@@ -119,6 +121,17 @@ final class LessonsTest {
             goOn(page);
             act(page, "Make the links good again");
             heldAtTheEnd(page, 2);
+
+            Path file = folder.resolve("run.html");
+            page.click("#hall");
+            page.waitForDownload(() -> page.click("#save-page")).saveAs(file);
+            Page alone = chromium.page(1440, 900, ColorScheme.DARK);
+            alone.navigate(file.toUri().toString());
+            Chromium.sees(alone, "#connection", "a saved run");
+            alone.waitForFunction("() => starling.network().nodes.length >= 20");
+            assertThat(alone.isVisible("#caption"))
+                    .as("a lesson in a saved run")
+                    .isFalse();
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -27,7 +27,9 @@ event:
     do: heal
     press: Mend the cable
     say: Mend the cable, and watch those who have missed it.
-    see: The halves compared what they have, and passed on what was missing. Peer 0 did not have to say it again.
+    see: >-
+      Neighbours compare what they have, by the small notes called SYNC, and hand over what the other lacks. Nobody had to publish it
+      anew: whoever has it hands it over, peer 0 like anybody else.
   - at: 18s
     do: publish 10 together again
     press: Let peer 10 speak

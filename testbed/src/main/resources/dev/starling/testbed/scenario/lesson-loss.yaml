@@ -20,10 +20,11 @@ event:
   - at: 8s
     do: publish 0 can you hear me
     press: Let peer 0 speak again
-    say: The same again. Who will miss it?
+    say: The same again. Will anybody miss it? The dots called SYNC are notes by which neighbours compare what they have.
     see: >-
-      Many copies were lost, and still everybody has it, as there are several ways to each peer. Whoever is missed by all of them asks a
-      neighbour a little later. Compare how long it took.
+      Copies were lost, and still everybody has it: each peer has asked three neighbours to send it everything, and one copy is enough.
+      Compare how long it took. About as long as before? Then a copy came through to each. Seconds? Then somebody lost all three, and
+      got it when it compared notes.
   - at: 30s
     do: loss 0
     press: Make the links good again
@@ -31,5 +32,5 @@ event:
     say: Make the links good again, and look at what the loss has cost.
     see: >-
       The first chart says when half of the peers, nearly all and the last one had each message. Loss costs little where another copy
-      comes through, and seconds where somebody has to ask. The second says that everybody got both, the fourth how many datagrams were lost.
+      comes through, and seconds only if somebody has lost them all. The second says that everybody got both, the fourth how many datagrams were lost.
 checks: {coverage: 1, once-only: true}

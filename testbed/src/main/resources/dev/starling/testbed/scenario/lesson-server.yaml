@@ -25,8 +25,8 @@ event:
       Give the same people another program. In Gnutella there is no server: whoever looks for something asks a few neighbours, and they
       pass the question on to theirs.
     see: >-
-      Everything is found again, a few hops away. With a server a round took some seventy messages. Now it takes about twenty times as
-      many: the table of rounds counts them.
+      Watch the next round: everything is found again, a few hops away. With a server a round took some seventy messages. Now it takes
+      about twenty times as many: the table of rounds counts them as soon as it is over.
   - round: 8
     do: kill 30%
     press: Switch a third off

@@ -23,14 +23,14 @@ event:
     show: spacetime
     say: When did each of them write? Stop time, and look at it from the side.
     see: >-
-      Time runs to the right; each line is a peer, each arrow a message. The violet line joins the moments at which they wrote. It is
-      called a cut. It is not straight, and yet no payment begins to the right of it and ends to the left.
+      Time runs to the right; each line is a peer, each arrow a message. Payments and markers look alike: both are grey, and called
+      STREAM. The violet line joins the moments at which they wrote. It is called a cut. It is not straight, and yet no payment begins to the right of it and ends to the left.
   - at: 6s
     do: resume
     press: Let time go on
     say: >-
       Now do it wrongly. Above the picture, set Cut to "draw one". Find an arrow to the right of the new cut, and click just right of its
-      tip. It turns red: a payment that somebody has received and nobody has sent, money out of nowhere.
+      tip. It turns red: a message that somebody has received and nobody has sent. If it is a payment, that is money out of nowhere.
     see: A cut is right when it holds no effect without its cause. That is all that "consistent" means.
 lasts: 12s
 checks: {causality: true, parts: 1}

@@ -15,8 +15,8 @@ const KINDS = {
   PONG: ['blue', 'I am here'],
   JOIN: ['violet', 'may I be your neighbour?'],
   INTRO: ['hop-3', 'meet somebody whom I know'],
-  SYNC: ['hop-2', 'this is what I have'],
-  QUERY: ['hop-7', 'send me what I lack'],
+  SYNC: ['hop-2', 'do we have the same? Also: send me all that you get'],
+  QUERY: ['hop-7', 'a question to all, or for one packet that is missing'],
 };
 const EXTRA = ['#d9a066', '#a0a8ff', '#7fb79b', '#b0a07a'];
 

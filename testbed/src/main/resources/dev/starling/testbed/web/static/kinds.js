@@ -6,9 +6,27 @@ import { element } from './tables.js';
 const boxes = document.querySelectorAll('.kinds');
 /** Talk among neighbours, which goes on all the time. */
 const chatter = new Set(['JOIN', 'INTRO', 'SYNC', 'QUERY']);
+/** Those that are shown as long as a caption speaks of them. */
+let named = [];
 const known = new Set();
 
 export const hidden = kind => chatter.has(kind);
+
+function tell() {
+  document.querySelectorAll('.kinds button').forEach(each => each.setAttribute('aria-pressed', String(!hidden(each.textContent))));
+  changed('kinds');
+}
+
+/** Shows the kinds that a text names, and hides again those that the text before has brought out. */
+export function showNamed(text) {
+  const before = named;
+  before.forEach(kind => chatter.add(kind));
+  named = [...chatter].filter(kind => text.split(/\W+/).includes(kind));
+  named.forEach(kind => chatter.delete(kind));
+  if (String(named) !== String(before)) {
+    tell();
+  }
+}
 
 function button(kind) {
   const made = element('button', kind);
@@ -22,8 +40,7 @@ function button(kind) {
     if (!chatter.delete(kind)) {
       chatter.add(kind);
     }
-    document.querySelectorAll('.kinds button').forEach(each => each.setAttribute('aria-pressed', String(!hidden(each.textContent))));
-    changed('kinds');
+    tell();
   });
   return made;
 }

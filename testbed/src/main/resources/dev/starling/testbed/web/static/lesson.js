@@ -1,5 +1,5 @@
 // Lessons and scenarios, for the pages of testbeds and of overlays: a list to play from, captions, and checks.
-import { get, post } from './api.js';
+import { get, post, isSaved } from './api.js';
 import { element } from './tables.js';
 
 const $ = id => document.getElementById(id);
@@ -8,7 +8,7 @@ let all = [];
 let playing = null; // {scenario, step, done}
 let asked = 0;
 let checks = [];
-let tools = {}; // {send, toast} of the page, and {show} where it has views
+let tools = {}; // {send, toast} of the page, and {show, showNamed} where it has views
 
 /** What checks are about, for those who read their names for the first time. */
 const HELD = {
@@ -125,6 +125,7 @@ function show() {
   const { scenario, step, done } = playing;
   const over = step >= scenario.steps.length;
   $('caption').hidden = false;
+  tools.showNamed?.(scenario.lesson && !over ? `${scenario.steps[step].say} ${scenario.steps[step].see}` : '');
   $('caption-title').textContent = scenario.name.replace('lesson-', '') + (scenario.lesson && !over ? `, ${step + 1} of ${scenario.steps.length}` : '');
   if (!scenario.lesson) {
     $('caption-text').textContent = scenario.about;
@@ -167,7 +168,12 @@ async function check() {
   }
 }
 
-$('caption-end').addEventListener('click', () => { playing = null; $('caption').hidden = true; });
+function end() {
+  playing = null;
+  $('caption').hidden = true;
+  tools.showNamed?.('');
+}
+$('caption-end').addEventListener('click', end);
 
 /** Where a lesson stands after these commands, each with whether it was obeyed: whoever opens the page again goes on there. */
 function after(scenario, commands) {
@@ -181,12 +187,12 @@ function after(scenario, commands) {
 
 /** A run has begun, perhaps of a scenario; so much has been done in it already. */
 export async function begun(name, commands = []) {
-  playing = null;
+  end();
   checks = [];
-  $('caption').hidden = true;
   if (name) {
     const { played: scenario, done = [] } = await load();
-    playing = scenario && after(scenario, [...commands, ...done.map(command => [command, true])]);
+    // A saved run obeys nobody, so that no lesson can go on there.
+    playing = scenario && !(isSaved && scenario.lesson) && after(scenario, [...commands, ...done.map(command => [command, true])]);
     if (playing) {
       if (scenario.lesson && !playing.done) {
         tools.show?.('network');

@@ -3,6 +3,7 @@ import { store, onChange } from './store.js';
 import { sendWatched } from './controls.js';
 import { toast } from './toast.js';
 import { teach, begun, goesOn } from './lesson.js';
+import { showNamed } from './kinds.js';
 import { seen } from './spread.js';
 import { showLatestCut } from './spacetime.js';
 
@@ -20,7 +21,7 @@ function show(view) {
   }
 }
 
-teach({ send: slowly, toast, show });
+teach({ send: slowly, toast, show, showNamed });
 onChange((what, messages, obeyed, event) => {
   if (what.has('all')) {
     begun(store.run.scenario, event.asked.map(([, command, ok]) => [command, Boolean(ok)]));

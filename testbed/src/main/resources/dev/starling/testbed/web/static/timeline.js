@@ -11,7 +11,7 @@ const AT_ONCE_MS = 90; // Views are told of another time so often; what moves is
 const WATCHED_S = 6; // So long the way of a message is to last.
 const BEFORE_NS = 2e6;
 const FAULTS = /^(kill|cut|partition|loss|latency)\b/;
-const HEALING = /^(heal|add|topology)\b/;
+const HEALING = /^(heal|add|topology)\b|^loss 0(\.0*)?%?$/;
 let playing = null; // {wallMs, untilNs}
 let toldMs = 0;
 let wanted = null; // What is to be shown as soon as the log has been read.
@@ -135,7 +135,7 @@ function frame(wallMs) {
 /** What people did and what was published, with the time at which it began. */
 function marks() {
   const asked = live.controls.filter(control => control.ok && !/^(publish|step|speed|pause|resume)\b/.test(control.command))
-    .map(({ timeNs, command }) => ({ timeNs, text: command, colour: FAULTS.test(command) ? 'bad' : HEALING.test(command) ? 'good' : 'dim' }));
+    .map(({ timeNs, command }) => ({ timeNs, text: command, colour: HEALING.test(command) ? 'good' : FAULTS.test(command) ? 'bad' : 'dim' }));
   const published = [...live.items.values()].map(item => ({ timeNs: item.publishedNs, text: `publish ${item.from} ${item.text}`, colour: 'warm', item }));
   return [...asked, ...published].filter(mark => mark.timeNs >= live.sinceNs).sort((a, b) => a.timeNs - b.timeNs);
 }
