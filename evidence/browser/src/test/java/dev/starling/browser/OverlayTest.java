@@ -185,6 +185,7 @@ final class OverlayTest {
             visit(alone, "round 1");
             Chromium.sees(alone, "#legend", "logged in at the server");
             Chromium.sees(alone, "#now", "0 of 10 found so far");
+            Chromium.sees(alone, "#ring-alt", "16 peers and the server");
             Chromium.screenshot(alone, "overlay-saved");
             assertThat(Axe.findings(alone, "a saved overlay")).isEmpty();
             alone.selectOption("#tl-speed", "10");
@@ -206,6 +207,10 @@ final class OverlayTest {
             page.setDefaultTimeout(180_000);
             page.navigate(running.page.url());
             page.waitForSelector("#rounds td");
+            // What the asker has itself is found at the first moment, also when that is looked at later.
+            page.waitForFunction("() => document.querySelectorAll('#tl-marks path').length > 1");
+            visit(page, "round 2");
+            Chromium.sees(page, "#walks", "asking", "found, 0 asked");
             page.click("[data-line='partition 50%']");
             Chromium.sees(page, "#toast", "a partition cuts off 15 of 30 peers");
             Chromium.sees(page, "#run", "partition");

@@ -102,7 +102,13 @@ export function drawRing(walk, until, { draw, width, height } = canvas('ring')) 
     draw.lineTo(x - 7, y);
     draw.fill();
   }
-  $('ring-alt').textContent = `${now.peers.length} peers. ${walk ? describe(walk) : ''}`;
+  $('ring-alt').textContent = `${now.peers.filter(peer => peer[0] !== SERVER && !peer[2]).length} peers${others()}. ${walk ? describe(walk) : ''}`;
+}
+
+/** Who is there beside the peers that the head of the page counts. */
+function others() {
+  const hostile = now.peers.filter(peer => peer[2]).length;
+  return places.has(SERVER) ? ' and the server' : hostile ? ` and ${hostile} hostile` : '';
 }
 
 /** In the middle, also when it is dead: everybody still knows where it was. */

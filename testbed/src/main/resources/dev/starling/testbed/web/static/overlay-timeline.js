@@ -35,7 +35,8 @@ export function moment() {
   const over = past.timeMs >= round.timeMs;
   const walks = round.walks.map(walk => {
     const steps = walk.steps.filter(step => over || round.beganMs + step[0] <= past.timeMs);
-    const done = walk.done && (over || steps.length > 0 && steps.length === walk.steps.length);
+    // One that has found something without a step had it at once; one that has not, waited in vain.
+    const done = walk.done && (over || steps.length === walk.steps.length && (steps.length > 0 || walk.outcome.startsWith('found')));
     return { ...walk, all: walk.steps, steps, done, outcome: done ? walk.outcome : '' };
   });
   return { ...round, timeMs: past.timeMs, walks, rounds: rounds().filter(each => each.timeMs <= past.timeMs).slice(-60).map(rowOf) };

@@ -111,7 +111,7 @@ function legend() {
   const hops = hopsAlike(Array.from({ length: deepest }, (none, index) => index + 1)).map(({ name, style }) => [style, name]);
   const entries = [
     ...current()?.from != null ? [[colour('text'), searching() || files() ? 'looks for it' : 'publisher']] : [],
-    ...now.overlay === 'napster' ? [[hopColour(1), 'asks the server'], [hopColour(2), 'has what was looked for']] : now.overlay === 'gossipsub' ? [[hopColour(1), 'has it']] : hops,
+    ...now.overlay === 'napster' ? [[hopColour(1), 'a question to the server', 'stroke'], [hopColour(2), 'has what was looked for']] : now.overlay === 'gossipsub' ? [[hopColour(1), 'has it']] : hops,
     [colour('faint'), now.overlay !== 'napster' ? searching() || files() ? 'has not answered' : 'not yet' : serverLives() ? 'logged in at the server' : 'knows nobody to ask'],
     ...now.overlay === 'gossipsub' ? [[colour('warm'), 'negative score']] : [],
     ...searching() ? [[colour('warm'), 'the key', 'diamond']] : [],
