@@ -112,7 +112,7 @@ final class CompanyRows {
                                 row("get 7-a-b extra", "extra"),
                                 row("get crossover", "crossover", "begins with a number"),
                                 row("get 7-crossover-clokwork", "clockwork", "--as-typed"),
-                                row("get 7-a-b --output-file " + EMPTY, "--output-file")),
+                                row("get 7-a-b --output-file " + EMPTY, "--output")),
                         byCode(
                                 "send nothing-here",
                                 row("send", "--text"),

@@ -4,6 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.testbed.srp.Figure;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -23,6 +24,25 @@ public final class FigureTable implements Consumer<Figure> {
     public FigureTable(Console console, Progress progress) {
         this.console = console;
         this.progress = progress;
+    }
+
+    /**
+     * The parts that {@code --only} names; all where it names none.
+     *
+     * @throws IllegalArgumentException for a word that is none
+     */
+    public static <E extends Enum<E>> List<E> parts(List<E> all, List<String> only) {
+        List<String> words =
+                all.stream().map(part -> part.name().toLowerCase(Locale.ROOT)).toList();
+        for (String word : only) {
+            if (!words.contains(word)) {
+                throw new IllegalArgumentException(
+                        "--only takes some of " + String.join(", ", words) + ", not \"" + word + "\"");
+            }
+        }
+        return all.stream()
+                .filter(part -> only.isEmpty() || only.contains(words.get(all.indexOf(part))))
+                .toList();
     }
 
     @Override

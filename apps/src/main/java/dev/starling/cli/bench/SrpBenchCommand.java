@@ -33,7 +33,7 @@ final class SrpBenchCommand extends CliCommand {
             paramLabel = "LIST",
             split = ",",
             description = "Some of sync, relay, open, memory. Default: all.")
-    private List<Bench.Part> only = List.of();
+    private List<String> only = List.of();
 
     @Option(
             names = "--beside",
@@ -51,6 +51,12 @@ final class SrpBenchCommand extends CliCommand {
         if (beside != null && (beside < 1 || beside > PORT_MAX)) {
             throw usage("--beside takes a port from 1 to " + PORT_MAX + ", not " + beside);
         }
+        List<Bench.Part> parts;
+        try {
+            parts = FigureTable.parts(List.of(Bench.Part.values()), only);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
         Progress progress = new Progress(shell(), true);
         FigureTable table = new FigureTable(console, progress);
         Bench.Meters meters = new Bench.Meters(
@@ -61,7 +67,7 @@ final class SrpBenchCommand extends CliCommand {
         if (beside != null) {
             bench.beside(new Endpoint(IpAddress.LOOPBACK, beside));
         }
-        (only.isEmpty() ? List.of(Bench.Part.values()) : only).forEach(bench::run);
+        parts.forEach(bench::run);
         return table.end() ? ExitCode.DONE : ExitCode.FAILED;
     }
 

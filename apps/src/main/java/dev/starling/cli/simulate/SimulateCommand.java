@@ -26,8 +26,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling simulate gossip --help      the options of one, and more examples",
-            "  starling simulate srp --peers 128 --seeds 5 --nat-hard 0.3 --subscribers 0.5 --loss 0.01",
-            "  starling simulate gossip --mode push --fanout 1 --peers 10000 --loss 0.5 --runs 20"
+            "  starling simulate srp --peers 128 --seeds 5 --nat-hard 0.3 --subscribers 0.5 --loss 0.01"
         })
 public final class SimulateCommand extends CliCommand {
     static final String NAME = "simulate";

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         header = "What is claimed of the Stream Relay Protocol, and whether it holds.",
         description = {
             "Spread and idle cost in the world of the protocol's document, churn, a day's absence among eight times as many peers, a large message, and"
-                    + " attacks. Dearer experiments get fewer runs; all of it takes some ten minutes of two cores. The exit code is 1 where an aim is missed.",
+                    + " attacks. Dearer experiments get fewer runs; all of it takes some twenty minutes of a core. The exit code is 1 where an aim is missed.",
             "",
             FigureTable.JSON
         },
@@ -34,7 +34,7 @@ final class SrpClaimsSimulation extends Simulation {
             paramLabel = "LIST",
             split = ",",
             description = "Some of spread, churn, absence, large, attacks. Default: all.")
-    private List<Claims.Part> only = List.of();
+    private List<String> only = List.of();
 
     @Option(
             names = "--sizes",
@@ -57,7 +57,7 @@ final class SrpClaimsSimulation extends Simulation {
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         Claims.Plan plan = new Claims.Plan(
-                only.isEmpty() ? Set.of(Claims.Part.values()) : Set.copyOf(only),
+                Set.copyOf(FigureTable.parts(List.of(Claims.Part.values()), only)),
                 peers(),
                 sizes.isEmpty() ? List.of(1024) : sizes,
                 firstSeed,

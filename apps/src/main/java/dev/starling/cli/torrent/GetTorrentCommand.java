@@ -72,8 +72,8 @@ public final class GetTorrentCommand extends CliCommand {
         if (torrent == null) {
             throw usage("which torrent? Name its file, or a magnet link");
         }
-        TorrentFile wanted = TorrentFile.of(torrent, this);
         Destination destination = Destination.of(shell(), output, this::usage);
+        TorrentFile wanted = TorrentFile.of(torrent, this);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             TorrentClient client = session.client();
             AtomicReference<@Nullable Path> there = new AtomicReference<>();

@@ -62,7 +62,7 @@ public final class Claims {
                     .findFirst()
                     .ifPresent(size -> {
                         throw new IllegalArgumentException(
-                                "a network has " + PEERS_MIN + " to " + PEERS_MAX + " peers here, not " + size);
+                                "--peers and --sizes take " + PEERS_MIN + " to " + PEERS_MAX + ", not " + size);
                     });
         }
 
