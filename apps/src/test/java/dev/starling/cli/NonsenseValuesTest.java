@@ -147,8 +147,8 @@ class NonsenseValuesTest {
         return Stream.of(
                 row("publish" + JOIN, "TEXT"),
                 row("publish" + JOIN + "one two", "two"),
-                row("publish" + JOIN + "x --ttl 8h", "--ttl", "8h"),
-                row("publish" + JOIN + "x --ttl 200h", "--ttl", "168h"),
+                row("publish" + JOIN + "x --ttl 8h", "--ttl", "28800 s"),
+                row("publish" + JOIN + "x --ttl 200h", "--ttl", "720000 s"),
                 row("publish" + JOIN + "x --wait 0", "--wait", "0"),
                 row("publish" + JOIN + "x --wait some", "--wait", "some"),
                 row("publish" + JOIN + "x --wait 9999999999", "--wait", "9999999999"),
