@@ -6,18 +6,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * What the kernel dropped because a receive buffer was full. Linux counts it per socket in the last column of {@code
  * /proc/net/udp}; elsewhere it stays unknown.
  */
 final class KernelDrops {
-    private static final Path V4 = Path.of("/proc/self/net/udp");
-    private static final Path V6 = Path.of("/proc/self/net/udp6");
+    private static final Table V4 = new Table(Path.of("/proc/self/net/udp"), System::nanoTime);
+    private static final Table V6 = new Table(Path.of("/proc/self/net/udp6"), System::nanoTime);
 
     private KernelDrops() {}
 
@@ -25,7 +30,7 @@ final class KernelDrops {
     static OptionalLong of(Collection<Endpoint> sockets) {
         if (sockets.isEmpty()) {
             // The kernel walks the sockets of all processes for each reading.
-            return Files.exists(V4) ? OptionalLong.of(0) : OptionalLong.empty();
+            return Files.exists(V4.file) ? OptionalLong.of(0) : OptionalLong.empty();
         }
         Set<String> wanted = new HashSet<>();
         boolean v6 = false;
@@ -34,22 +39,56 @@ final class KernelDrops {
             v6 |= !socket.ip().v4();
         }
         try {
-            long sum = sum(V4, wanted);
-            return OptionalLong.of(v6 ? sum + sum(V6, wanted) : sum);
+            long sum = V4.sum(wanted);
+            return OptionalLong.of(v6 ? sum + V6.sum(wanted) : sum);
         } catch (IOException | NumberFormatException notThisSystem) {
             return OptionalLong.empty();
         }
     }
 
-    private static long sum(Path table, Set<String> wanted) throws IOException {
-        long sum = 0;
-        for (String line : Files.readAllLines(table, StandardCharsets.US_ASCII)) {
-            String[] columns = line.trim().split("\\s+");
-            if (columns.length > 12 && wanted.contains(columns[1])) {
-                sum += Long.parseLong(columns[columns.length - 1]);
-            }
+    /**
+     * One of the kernel's tables. A long one serves all who ask for fifty times as long as it took to read: otherwise a thousand
+     * peers in one process would each read the lines of all the others.
+     */
+    static final class Table {
+        private static final int SHORT_LINES = 256;
+        private static final int KEPT_TIMES = 50;
+        private static final Pattern SPACES = Pattern.compile(" +");
+
+        private final Path file;
+        private final LongSupplier clockNs;
+        private final Map<String, Long> drops = new HashMap<>();
+        private long readAtNs;
+        private long keptNs;
+
+        Table(Path file, LongSupplier clockNs) {
+            this.file = file;
+            this.clockNs = clockNs;
         }
-        return sum;
+
+        synchronized long sum(Set<String> sockets) throws IOException {
+            if (keptNs == 0 || clockNs.getAsLong() - readAtNs >= keptNs) {
+                read();
+            }
+            return sockets.stream()
+                    .mapToLong(one -> drops.getOrDefault(one, 0L))
+                    .sum();
+        }
+
+        private void read() throws IOException {
+            long beganNs = clockNs.getAsLong();
+            List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
+            drops.clear();
+            // The first line names the columns.
+            for (String line : lines.subList(Math.min(1, lines.size()), lines.size())) {
+                String[] columns = SPACES.split(line.trim());
+                if (columns.length > 12) {
+                    drops.merge(columns[1], Long.parseLong(columns[columns.length - 1]), Long::sum);
+                }
+            }
+            readAtNs = clockNs.getAsLong();
+            keptNs = lines.size() <= SHORT_LINES ? 0 : KEPT_TIMES * (readAtNs - beganNs);
+        }
     }
 
     /** As the table writes an address: 32-bit words in the machine's byte order, little-endian where the JVM runs. */
