@@ -5,9 +5,10 @@ import dev.starling.bittorrent.Bencoded;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The torrent itself, as peers give it to each other (BEP 9). It is fetched whole from each of a few, so that nobody spoils what others gave. */
@@ -15,6 +16,9 @@ final class Metadata {
     private static final int PART_BYTES = 16 << 10;
     private static final int BYTES_MAX = 32 << 20;
     private static final int GIVERS_MAX = 3;
+    /** Parts asked for at once: Transmission sends what it has to say every two seconds. */
+    private static final int AHEAD = 8;
+
     private static final int VALUES_MAX = 100;
     /** Nobody needs it more often, and it costs us much more than the question costs him. */
     private static final int TIMES_MAX = 3;
@@ -39,6 +43,7 @@ final class Metadata {
         final int bytes;
         final ByteArrayOutputStream all = new ByteArrayOutputStream();
         long untilNs;
+        int asked;
 
         Fetch(Partner from, long nowNs) {
             this.from = from;
@@ -48,6 +53,15 @@ final class Metadata {
 
         int parts() {
             return all.size() / PART_BYTES;
+        }
+
+        /** Questions for the parts that are due now. */
+        List<Bytes> askOn() {
+            List<Bytes> questions = new ArrayList<>();
+            while (asked < Math.min(parts() + AHEAD, Math.ceilDiv(bytes, PART_BYTES))) {
+                questions.add(message(REQUEST, asked++, Map.of()));
+            }
+            return questions;
         }
     }
 
@@ -66,7 +80,7 @@ final class Metadata {
     }
 
     /** What to ask a peer who has it; empty where others give it, or we have it. */
-    Optional<Bytes> begin(Partner partner, long nowNs) {
+    List<Bytes> begin(Partner partner, long nowNs) {
         if (info != null
                 || partner.metadataKind == 0
                 || partner.metadataBytes < 1
@@ -74,10 +88,11 @@ final class Metadata {
                 || fetches.size() >= GIVERS_MAX
                 || partner.metadataAgainNs > nowNs
                 || fetches.containsKey(partner.peer)) {
-            return Optional.empty();
+            return List.of();
         }
-        fetches.put(partner.peer, new Fetch(partner, nowNs));
-        return Optional.of(message(REQUEST, 0, Map.of()));
+        Fetch fetch = new Fetch(partner, nowNs);
+        fetches.put(partner.peer, fetch);
+        return fetch.askOn();
     }
 
     void leave(Partner partner) {
@@ -104,7 +119,7 @@ final class Metadata {
     sealed interface Outcome {
         record Nothing() implements Outcome {}
 
-        record Answer(Bytes message) implements Outcome {}
+        record Answer(List<Bytes> messages) implements Outcome {}
 
         record Whole(Bytes info) implements Outcome {}
 
@@ -117,7 +132,7 @@ final class Metadata {
         Bencoded message = Bencoded.first(body.shared(), VALUES_MAX);
         int part = (int) message.number("piece", -1);
         return switch ((int) message.number("msg_type", -1)) {
-            case REQUEST -> new Outcome.Answer(answer(partner, part));
+            case REQUEST -> new Outcome.Answer(List.of(answer(partner, part)));
             case DATA -> data(partner, part, body.slice(message.end(), body.length()), nowNs);
             case REJECT -> {
                 fetches.remove(partner.peer);
@@ -154,7 +169,7 @@ final class Metadata {
         fetch.all.writeBytes(data.shared());
         fetch.untilNs = nowNs + PATIENCE_NS;
         if (fetch.all.size() < fetch.bytes) {
-            return new Outcome.Answer(message(REQUEST, fetch.parts(), Map.of()));
+            return new Outcome.Answer(fetch.askOn());
         }
         fetches.remove(partner.peer);
         byte[] all = fetch.all.toByteArray();

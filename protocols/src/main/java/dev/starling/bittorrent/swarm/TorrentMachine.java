@@ -297,7 +297,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             case Extensions.METADATA -> {
                 switch (metadata.received(from, message.body(), env.nowNs())) {
                     case Metadata.Outcome.Nothing _ -> describe(env);
-                    case Metadata.Outcome.Answer answer -> tell(from, from.metadataKind, answer.message(), env);
+                    case Metadata.Outcome.Answer answer ->
+                        answer.messages().forEach(one -> tell(from, from.metadataKind, one, env));
                     case Metadata.Outcome.Wrong _ -> {
                         contacts.forget(from.address());
                         drop(from, "gave another torrent", env);
@@ -341,7 +342,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private void describe(Env<? super TorrentOutput> env) {
         for (Partner partner : partners.values()) {
             metadata.begin(partner, env.nowNs())
-                    .ifPresent(question -> tell(partner, partner.metadataKind, question, env));
+                    .forEach(question -> tell(partner, partner.metadataKind, question, env));
         }
     }
 

@@ -442,6 +442,14 @@ class TorrentMachineTest {
     }
 
     @Test
+    void a_long_torrent_is_asked_for_eight_parts_ahead() {
+        offers(1, 20 << 14);
+        assertThat(asked(1)).isEqualTo(8);
+        say(1, answer(1, new byte[1 << 14]));
+        assertThat(asked(1)).isEqualTo(9);
+    }
+
+    @Test
     void who_refuses_the_torrent_is_asked_again_after_a_minute() {
         offers(1, 500);
         say(1, answer(2, new byte[0]));
