@@ -1,5 +1,5 @@
 """The checks of ./run, and the other programs."""
-import filecmp, json, os, shutil, subprocess, sys, tempfile, threading, time
+import filecmp, json, os, shutil, subprocess, sys, tempfile, threading, time, urllib.parse, urllib.request
 import libtorrent
 
 STARLING = os.environ['STARLING']
@@ -77,7 +77,10 @@ class Starling:
                 if not found():
                     raise RuntimeError(f'it ended with {self.process.returncode}: {"".join(self.notes).strip()}')
             return found()
-        until(f'starling says {name}', over, seconds)
+        try:
+            until(f'starling says {name}', over, seconds)
+        except TimeoutError as late:
+            raise TimeoutError(f'{late}; it has said {[event["event"] for event in self.events]} {self.notes[-3:]}') from None
         return found()
 
 
@@ -202,10 +205,22 @@ running.remove(tracker.process)
 
 
 def create(place, *more):
+    # Each check has a torrent of its own: the tracker remembers who took part in the one before.
+    with open(f'{source}/holiday/check', 'w') as file:
+        file.write(place)
     made = json.loads(subprocess.run(
         [STARLING, 'torrent', 'create', f'{source}/holiday', '--output', f'{place}/t.torrent', *more, '--json'],
         check=True, capture_output=True, text=True).stdout)
     return made['file'], made['magnet']
+
+
+def tracker_knows_a_seed(file):
+    """Who asks before that hears of nobody, and may ask again only after a minute."""
+    time.sleep(0.1)  # It answers twenty questions a second.
+    wanted = urllib.parse.quote_from_bytes(libtorrent.torrent_info(file).info_hash().to_bytes())
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            addresses['http'].replace('/announce', f'/scrape?info_hash={wanted}')) as answer:
+        return any(swarm[b'complete'] for swarm in libtorrent.bdecode(answer.read()).get(b'files', {}).values())
 
 
 def seeds(other, link, by):
@@ -214,6 +229,8 @@ def seeds(other, link, by):
         file, magnet = create(place, *(['--tracker', by] if by else []))
         one = other()
         port = one.open('81.2.3.1', file, source, None, True)
+        if by:
+            until(f'the tracker has heard of {one.name}', lambda: tracker_knows_a_seed(file))
         peer = [] if by else ['--peer', f'81.2.3.1:{port}']
         os.mkdir(f'{place}/got')
         Starling('torrent', 'get', magnet if link else file, '--output', f'{place}/got', '--host', '81.2.3.2', '--private', *peer).event('received')
