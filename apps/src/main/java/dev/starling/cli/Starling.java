@@ -20,6 +20,9 @@ public final class Starling {
      * {@code --man-pages FOLDER}.
      */
     public static void main(String[] args) throws IOException {
+        // picocli would open every jar to look for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
+        RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run();
             System.exit(ExitCode.DONE);
@@ -40,12 +43,17 @@ public final class Starling {
                 System.getenv(),
                 Boolean.getBoolean("starling.terminal.out"),
                 Boolean.getBoolean("starling.terminal.err"),
-                new RealWorlds());
+                worlds);
         if (args.length == 2 && args[0].equals("--man-pages")) {
             ManPages.write(Path.of(args[1]), shell);
             System.exit(ExitCode.DONE);
         }
-        System.exit(new Dispatch(shell).run(List.of(args)));
+        int code = new Dispatch(shell).run(List.of(args));
+        // Who only tells the version has begun no thread, and spares the search of every jar for a logger that exit
+        // makes.
+        if (code != ExitCode.DONE || !List.of(args).equals(List.of("--version"))) {
+            System.exit(code);
+        }
     }
 
     /** Under a locale that is not installed the JVM reads ASCII and puts one character in the place of all others. */

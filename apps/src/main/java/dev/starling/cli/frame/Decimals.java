@@ -5,6 +5,9 @@ import java.math.RoundingMode;
 
 /** Numbers for people. */
 public final class Decimals {
+    /** With the seven before the point they fit a long. */
+    private static final int DIGITS_MAX = 9;
+
     private Decimals() {}
 
     /**
@@ -13,6 +16,17 @@ public final class Decimals {
      * @param digits behind the point
      */
     public static String text(double value, int digits) {
-        return BigDecimal.valueOf(value).setScale(digits, RoundingMode.HALF_UP).toPlainString();
+        String plain = Double.toString(value);
+        if (!(value > 0) || plain.indexOf('E') >= 0 || digits < 1 || digits > DIGITS_MAX) {
+            return BigDecimal.valueOf(value)
+                    .setScale(digits, RoundingMode.HALF_UP)
+                    .toPlainString();
+        }
+        // BigDecimal takes as long to begin, so the usual numbers are rounded here.
+        int point = plain.indexOf('.');
+        String all = plain.substring(0, point) + plain.substring(point + 1) + "0".repeat(digits);
+        String rounded = Long.toString((Long.parseLong(all.substring(0, point + digits + 1)) + 5) / 10);
+        String padded = "0".repeat(Math.max(0, digits + 1 - rounded.length())) + rounded;
+        return padded.substring(0, padded.length() - digits) + "." + padded.substring(padded.length() - digits);
     }
 }

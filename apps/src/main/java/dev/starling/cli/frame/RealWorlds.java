@@ -27,13 +27,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sockets, the wall clock, the disk and the process's signals. */
 public final class RealWorlds implements Worlds {
-    public RealWorlds() {}
+    private final CompletableFuture<?> prepared;
+
+    public RealWorlds() {
+        this(CompletableFuture.completedFuture(true));
+    }
+
+    private RealWorlds(CompletableFuture<?> prepared) {
+        this.prepared = prepared;
+    }
+
+    /** For a command that will open a host at once. */
+    public static RealWorlds withHeadStart() {
+        return new RealWorlds(HeadStart.begin());
+    }
 
     @Override
     public World open(Consumer<String> problems) {
@@ -47,6 +61,7 @@ public final class RealWorlds implements Worlds {
 
     @Override
     public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
+        prepared.join();
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"))
                 .whenBroken(peer -> broken.run());
         if (files.certificate() != null) {

@@ -26,6 +26,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "seals zeros for the JVM's compiler before there is a world; nobody waits for it"),
             new Exemption(
+                    "cli.frame.HeadStart",
+                    Forbidden.EXECUTORS,
+                    "has classes initialised on another core before there is a world"),
+            new Exemption(
                     "cli.peer.StreamWire",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
