@@ -113,6 +113,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         DatagramPacket packet = (DatagramPacket) message;
         bytes += packet.content().readableBytes();
+        socket.transport.counts().bytesOut.add(packet.content().readableBytes());
         if (!ends.isEmpty()) {
             copy(packet);
         }

@@ -83,6 +83,7 @@ class QuicPeersTest {
             assertThat(stream.readAll(sent.length)).isEqualTo(sent);
             writing.get();
         }
+        assertThat(client.status().counters().get("links.link-bytes-out")).isGreaterThan(sent.length);
     }
 
     @Test
