@@ -34,6 +34,9 @@ final class Handovers {
     /** A peer that shows that it still lacks a packet gets it again after this time, then after four times as long … */
     private static final long AGAIN_NS = 20_000 * MS;
 
+    /** Who takes notes gets it once sooner: a datagram is lost more often than it is refused. */
+    private static final long LOST_NS = 2000 * MS;
+
     private static final long AGAIN_MAX_NS = 6L * 3600 * 1000 * MS;
     /** So long a packet that was published to a peer may be on its way. */
     private static final long UNDER_WAY_NS = 1000 * MS;
@@ -100,15 +103,16 @@ final class Handovers {
     /** An own packet has been published to a peer: should it show that it lacks it, that one is still on its way. */
     void published(KnownPeer peer, Bytes packetId) {
         long againNs = context.now() + UNDER_WAY_NS;
-        offered.put(new Offer(peer.id, packetId), new Offered(AGAIN_NS / 4, againNs), againNs);
+        offered.put(new Offer(peer.id, packetId), new Offered(0, againNs), againNs);
     }
 
     private void offer(KnownPeer peer, Bytes packetId) {
         Offer offer = new Offer(peer.id, packetId);
         Offered before = offered.get(offer, context.now());
-        long waitNs = before == null ? AGAIN_NS : Math.min(4 * before.waitNs(), AGAIN_MAX_NS);
+        long waitedNs = before == null ? 0 : before.waitNs();
+        long waitNs = waitedNs == 0 && peer.takesNotes() ? LOST_NS : Math.clamp(4 * waitedNs, AGAIN_NS, AGAIN_MAX_NS);
         long againNs = context.now() + waitNs;
-        offered.put(offer, new Offered(waitNs, againNs), againNs + waitNs);
+        offered.put(offer, new Offered(waitNs, againNs), againNs + Math.max(waitNs, 2 * AGAIN_NS - waitNs));
     }
 
     long deadlineNs() {

@@ -26,6 +26,8 @@ final class JoinHandler {
     static final int SETTLED_DEGREE = 8;
 
     private static final int SETTLED_TICKS = 4;
+    /** Who has had the same few neighbours for so long is in a small network, and joins half as often. */
+    private static final int UNCHANGED_TICKS = 4;
     /** How often the join of a settled peer that knows few members of its group is relayed. */
     private static final int FAR_TICKS = 16;
 
@@ -58,6 +60,8 @@ final class JoinHandler {
     private long nextNs = Env.NEVER;
     private long clock;
     private int tick;
+    private int neighbours;
+    private int unchangedTicks;
 
     JoinHandler(SrpContext context, Contacts contacts, Multicast multicast, Traversal traversal) {
         this.context = context;
@@ -85,6 +89,7 @@ final class JoinHandler {
     /** Announces ourselves now and a few times more, as when reachability or a group is new. */
     void soon() {
         early = 0;
+        unchangedTicks = 0;
         // Peers that begin together do not announce themselves together for ever.
         tick = context.random().nextInt(SETTLED_TICKS);
         earlySinceNs = context.now();
@@ -107,13 +112,16 @@ final class JoinHandler {
         } else {
             tick++;
         }
+        unchangedTicks = neighbours == context.peers.neighbours() ? Math.min(unchangedTicks + 1, UNCHANGED_TICKS) : 0;
+        neighbours = context.peers.neighbours();
+        int every = settled ? SETTLED_TICKS : neighbours > 0 && unchangedTicks == UNCHANGED_TICKS ? 2 : 1;
         boolean full = context.peers.neighbours() >= context.config.limits().degree();
         for (ClusterKeys keys : context.groups.keys()) {
             boolean seeks = contacts.memberships.seeks(Groups.idOf(keys));
             boolean first = isEarly && early <= NEAR_JOINS;
             // A group may be small for good, and members who come later search by themselves.
             boolean near = !seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
-            if (isEarly ? first || seeks || !full : !settled || tick % SETTLED_TICKS == 0) {
+            if (isEarly ? first || seeks || !full : tick % every == 0) {
                 join(keys, !seeks ? Introductions.ENOUGH : near ? Introductions.NEAR : SrpPacket.UNSET);
             }
         }

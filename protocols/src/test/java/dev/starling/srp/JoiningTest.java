@@ -86,6 +86,19 @@ class JoiningTest {
     }
 
     @Test
+    void in_a_network_that_stays_small_a_peer_announces_itself_every_second_tick() {
+        Lan lan = Lan.of(4, 3, SrpConfig.DEFAULT);
+        lan.run(200 * SECOND);
+        Lan.Node node = lan.nodes.get(2);
+        node.sent.clear();
+        lan.run(300 * SECOND);
+        List<Puppet.Sent> own = Puppet.sent(node, SrpType.JOIN).stream()
+                .filter(sent -> sent.packet().hops() == 1)
+                .toList();
+        assertThat(distinct(own)).hasSizeBetween(4, 6);
+    }
+
+    @Test
     void a_settled_peer_announces_itself_less_often() {
         Lan lan = Lan.of(4, 1, SrpConfig.DEFAULT);
         lan.run(15 * SECOND);

@@ -73,6 +73,16 @@ class ReconciliationsTest {
     }
 
     @Test
+    void a_packet_that_is_lost_while_it_is_handed_over_comes_within_seconds() {
+        meet(0, 0, 100);
+        int[] seen = new int[1];
+        Puppet.lose(lan, sent -> sent.packet().type() == SrpType.PUBLISH && ++seen[0] == 50);
+        lan.run(5 * SECOND);
+        assertThat(seen[0]).isEqualTo(101);
+        assertThat(lan.nodes).allMatch(node -> node.machine.cachePackets() == 100);
+    }
+
+    @Test
     void caches_with_nothing_in_common_become_equal_by_summaries() {
         meet(0, 6000, 6000);
         lan.run(60 * SECOND);

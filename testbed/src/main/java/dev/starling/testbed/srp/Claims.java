@@ -161,7 +161,14 @@ public final class Claims {
                     atMost(1),
                     runs);
             double extra = mean(all, Spread.Calm::extraDatagrams);
-            tell("extra-" + size, at + "datagrams a peer and message, beyond one", OURS, extra, "", atMost(3), runs);
+            tell(
+                    "extra-" + size,
+                    at + "datagrams a peer and message beyond 1 and idling",
+                    OURS,
+                    extra,
+                    "",
+                    atMost(3),
+                    runs);
             tell("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
             tell(
                     "idle-bytes-" + size,

@@ -13,6 +13,10 @@ final class Spread {
     static final int APART_S = 4;
 
     private static final int SETTLING_S = 50;
+    /** Fewer peers than these need every link that they can get, and knock at hard NATs for minutes. */
+    private static final int FEW = 64;
+
+    private static final int FEW_SETTLING_S = 300;
     /** One period of the rarest thing that idle peers do. */
     private static final int IDLE_S = 120;
 
@@ -43,7 +47,7 @@ final class Spread {
     static Calm calm(int peers, long seed) {
         Town town = new Town(seed, SrpConfig.DEFAULT);
         town.populate(peers);
-        town.run(SETTLING_S);
+        town.run(peers < FEW ? FEW_SETTLING_S : SETTLING_S);
         long datagrams = town.simulator.sent();
         long bytes = town.simulator.sentBytes();
         town.run(IDLE_S);
