@@ -147,8 +147,8 @@ class NonsenseValuesTest {
         return Stream.of(
                 row("publish" + JOIN, "TEXT"),
                 row("publish" + JOIN + "one two", "two"),
-                row("publish" + JOIN + "x --ttl 8h", "--ttl", "28800 s"),
-                row("publish" + JOIN + "x --ttl 200h", "--ttl", "720000 s"),
+                row("publish" + JOIN + "x --ttl 8h", "--ttl", "not 8h"),
+                row("publish" + JOIN + "x --ttl 200h", "--ttl", "not 200h"),
                 row("publish" + JOIN + "x --wait 0", "--wait", "0"),
                 row("publish" + JOIN + "x --wait some", "--wait", "some"),
                 row("publish" + JOIN + "x --wait 9999999999", "--wait", "9999999999"),
@@ -388,6 +388,7 @@ class NonsenseValuesTest {
                 row("simulate srp-claims --sizes 3", "--sizes", "3"),
                 row("simulate srp-claims --report /no/such/folder/claims.html", "--report", "claims.html"),
                 row("bench srp --only speed", "--only", "speed"),
+                row("bench srp --only ,", "--only", "\",\""),
                 row("bench srp --beside 70000", "--beside", "70000"),
                 row("simulate nat-matrix --kinds prc,cone", "--kinds", "cone"),
                 row("simulate nat-matrix --latency -1", "--latency", "-1"),

@@ -34,7 +34,7 @@ public interface Cluster {
      */
     Publication publish(PublishOptions options, byte[] message);
 
-    /** Every message of the group, in order of arrival. */
+    /** Every message of the group, in order of arrival; with a store, first those that no handler of an earlier life has had. */
     Subscription subscribe(Consumer<Message> handler);
 
     /** The messages of one event name. */
@@ -44,7 +44,7 @@ public interface Cluster {
      * Every message of the group in causal order: none before the one that it follows ({@link PublishOptions#after}), which is asked for
      * meanwhile.
      *
-     * @param patience after which a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait, or 32 MiB
+     * @param patience after which, or an eighth of it later, a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait, or 32 MiB
      */
     default Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this group has no causal order");

@@ -10,6 +10,7 @@ import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ final class PublishHandler {
     private final Listener listener;
     private final Chains chains;
     private final Openings openings;
+    /** Restored packets that are delivered all the same. Looked up, never iterated. */
+    private Set<Bytes> unread = Set.of();
 
     PublishHandler(SrpContext context, Multicast multicast, Openings openings, Listener listener) {
         this.openings = openings;
@@ -179,7 +182,8 @@ final class PublishHandler {
         if (!over.isEmpty()) {
             context.emit(new SrpEvent.Removed(over));
         }
-        ordered.sort(Comparator.comparingInt(SrpPacket::index));
+        // Heads before their fragments; messages keep their order, large or small.
+        ordered.sort(Comparator.comparingInt(packet -> Math.max(0, packet.index())));
         for (SrpPacket packet : ordered) {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
                 continue;
@@ -212,16 +216,18 @@ final class PublishHandler {
         }
     }
 
-    /** Delivers what came for a group before it was joined, in this life. */
+    /** Delivers what came for a group before it was joined, in this life or unread in an earlier one, the oldest first. */
     void deliverCached(ClusterKeys keys) {
         GroupId group = Groups.idOf(keys);
+        List<SrpPacket> due = new ArrayList<>();
         for (Bytes id : context.cache.under("", Integer.MAX_VALUE)) {
             SrpPacket packet = context.cache.get(id);
             if (packet == null || packet.index() > 0 || !Groups.idOf(packet).equals(group)) {
                 continue;
             }
-            if (context.seenPackets.contains(id, context.now()) && !openings.wasDelivered(id)) {
-                deliver(packet);
+            if ((unread.contains(id) || context.seenPackets.contains(id, context.now()))
+                    && !openings.wasDelivered(id)) {
+                due.add(packet);
                 continue;
             }
             // The cache knows its packets, but anybody can cut the same letter into others.
@@ -231,6 +237,20 @@ final class PublishHandler {
                 strict.know(sealed.message());
             }
         }
+        due.sort(Comparator.comparingLong(packet -> context.cache.age(packet.packetId())));
+        due.forEach(this::deliver);
+    }
+
+    void unread(Set<Bytes> packetIds) {
+        unread = Set.copyOf(packetIds);
+    }
+
+    /** The messages that are here and will not be delivered from now on. */
+    List<Bytes> past() {
+        List<Bytes> ids = context.cache.ownAndRestored();
+        ids.removeIf(unread::contains);
+        openings.delivered(ids::add);
+        return ids;
     }
 
     private void deliver(SrpPacket packet) {

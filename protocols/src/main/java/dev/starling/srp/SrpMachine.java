@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -556,9 +557,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** The messages that will not be delivered from now on, though they are here: they have been, are our own, or are of an earlier life. */
     public List<Bytes> past() {
-        List<Bytes> ids = context.cache.ownAndRestored();
-        openings.delivered(ids::add);
-        return ids;
+        return publishHandler.past();
+    }
+
+    /** These restored packets are delivered when their groups are joined: nobody has read them. */
+    public void unread(Set<Bytes> packetIds) {
+        publishHandler.unread(packetIds);
     }
 
     /** Whether a connected peer has shown that its id is the hash of its key. */

@@ -112,6 +112,8 @@ class OrderAndRotationTest {
         List<ClusterKeys> eves = new ArrayList<>();
         bob.cluster(KEYS).onRotation(owner, bobs::add);
         eve.cluster(KEYS).onRotation(owner, eves::add);
+        bob.cluster(KEYS).subscribe(message -> read.add(message.text()));
+        bob.cluster(KEYS).subscribeInOrder(MOMENT, message -> read.add(message.text()));
         ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
         List<Bytes> staying = List.of(bob.identity().publicKey());
         eve.cluster(KEYS).rotate(ClusterKeys.derive("club", "eve's").strict(), staying);
@@ -119,6 +121,10 @@ class OrderAndRotationTest {
         world.run(MOMENT);
         assertThat(bobs).containsExactly(next);
         assertThat(eves).isEmpty();
+        assertThat(read).as("new keys are no message").isEmpty();
+        assertThatThrownBy(() -> ann.cluster(KEYS).rotate(KEYS, staying)).hasMessageContaining("shuts nobody out");
+        assertThatThrownBy(() -> bob.cluster(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
+                .hasMessageContaining("no Ed25519 key");
         assertThatThrownBy(() -> ann.cluster("club", "secret").rotate(next, staying))
                 .hasMessageContaining("keys.strict()");
     }

@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.History;
@@ -15,9 +16,11 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
+import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.srp.ClusterKeys;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.io.IOException;
@@ -28,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
@@ -68,6 +72,36 @@ class ReadmeTest {
             Publication hello = flock.getFirst().publish("hello flock");
             assertThat(heard.await(Duration.ofSeconds(10))).contains("hello flock");
             assertThat(hello.awaitHolders(3, Duration.ofSeconds(10))).isTrue();
+        }
+        // end
+    }
+
+    @Test
+    void the_order_and_the_keys_of_the_manual_run() {
+        // begin
+        try (SimulatedWorld world = SimulatedWorld.seeded(3)) { // or: RealWorld.open()
+            Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"));
+            Peer ann =
+                    world.peer(options -> options.bootstrap(seed.localEndpoint().toString()));
+            Peer bob =
+                    world.peer(options -> options.bootstrap(seed.localEndpoint().toString()));
+            ClusterKeys keys = ClusterKeys.derive("club", "secret").strict();
+            Duration soon = Duration.ofSeconds(10);
+            List<String> read = new CopyOnWriteArrayList<>();
+            bob.cluster(keys).subscribeInOrder(soon, message -> read.add(message.text()));
+            Pending<ClusterKeys> told = world.pending();
+            bob.cluster(keys).onRotation(ann.identity().publicKey(), told::complete);
+
+            Cluster club = ann.cluster(keys);
+            Bytes question = club.publish("Tea?").stored().await(soon).orElseThrow();
+            club.publish(PublishOptions.DEFAULT.after(question), "At five.".getBytes(UTF_8));
+            world.sleep(soon);
+            assertThat(read).containsExactly("Tea?", "At five.");
+            assertThat(bob.cluster(keys).fetch(question).await(soon)).isPresent();
+
+            ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
+            club.rotate(next, List.of(bob.identity().publicKey())); // all others are left out
+            assertThat(told.await(soon)).contains(next);
         }
         // end
     }

@@ -7,6 +7,7 @@ import dev.starling.testbed.srp.Figure;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Prints figures of the Stream Relay Protocol as they come, a row each, and counts those that miss their aims. */
 public final class FigureTable implements Consumer<Figure> {
@@ -27,21 +28,24 @@ public final class FigureTable implements Consumer<Figure> {
     }
 
     /**
-     * The parts that {@code --only} names; all where it names none.
+     * The parts that {@code --only} names; all without it.
      *
      * @throws IllegalArgumentException for a word that is none
      */
-    public static <E extends Enum<E>> List<E> parts(List<E> all, List<String> only) {
+    public static <E extends Enum<E>> List<E> parts(List<E> all, @Nullable List<String> only) {
+        if (only == null) {
+            return all;
+        }
         List<String> words =
                 all.stream().map(part -> part.name().toLowerCase(Locale.ROOT)).toList();
-        for (String word : only) {
+        for (String word : only.isEmpty() ? List.of(",") : only) {
             if (!words.contains(word)) {
                 throw new IllegalArgumentException(
                         "--only takes some of " + String.join(", ", words) + ", not \"" + word + "\"");
             }
         }
         return all.stream()
-                .filter(part -> only.isEmpty() || only.contains(words.get(all.indexOf(part))))
+                .filter(part -> only.contains(words.get(all.indexOf(part))))
                 .toList();
     }
 
@@ -70,15 +74,15 @@ public final class FigureTable implements Consumer<Figure> {
     }
 
     private static JsonLine json(Figure figure) {
-        return JsonLine.event("figure")
+        JsonLine line = JsonLine.event("figure")
                 .with("name", figure.name())
                 .with("claim", figure.what())
                 .with("source", figure.source())
                 .with("value", figure.value())
                 .with("unit", figure.unit())
                 .with("aim", figure.aim().toString())
-                .with("runs", figure.runs())
-                .with("holds", figure.holds());
+                .with("runs", figure.runs());
+        return figure.aim().isSet() ? line.with("holds", figure.holds()) : line.withNull("holds");
     }
 
     /** Says how many aims were met; returns whether all were. */

@@ -33,7 +33,7 @@ final class SrpBenchCommand extends CliCommand {
             paramLabel = "LIST",
             split = ",",
             description = "Some of sync, relay, open, memory. Default: all.")
-    private List<String> only = List.of();
+    private @Nullable List<String> only;
 
     @Option(
             names = "--beside",

@@ -136,7 +136,8 @@ public final class PublishCommand extends CliCommand {
         }
         boolean usual = ttl.toHours() >= 6 && ttl.compareTo(Duration.ofHours(12)) <= 0;
         if (usual || ttl.toMillis() < 1 || ttl.compareTo(Duration.ofDays(7)) > 0) {
-            throw usage("--ttl is below 6h, or beyond 12h up to 168h, not " + Durations.text(ttl)
+            throw usage("--ttl is below 6h, or beyond 12h up to 168h, not "
+                    + (ttl.equals(Duration.ofHours(ttl.toHours())) ? ttl.toHours() + "h" : Durations.text(ttl))
                     + "; without it members keep a message for 12h");
         }
         return options.ttl(ttl);

@@ -89,14 +89,14 @@ public final class SubscribeCommand extends CliCommand {
         try (PeerSession session =
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
             // Subscribed before the peer is ready, so that nothing is missed; printed from then on.
-            Pending<Boolean> open = session.world().pending();
+            Pending<Subscription> open = session.world().pending();
             Cluster cluster = session.peer().cluster(keys);
             Consumer<Message> printer = printer(session, console, open);
             Subscription subscription = event == null ? cluster.subscribe(printer) : cluster.subscribe(event, printer);
             Duration until = timeout == null ? LONG : session.world().elapsed().plus(timeout);
             Peer.Reachability reachability = awaitReady(session, console, until);
             announce(reachability, console);
-            open.complete(true);
+            open.complete(subscription);
             try {
                 session.rest(until);
             } finally {
@@ -133,7 +133,7 @@ public final class SubscribeCommand extends CliCommand {
         }
     }
 
-    private Consumer<Message> printer(PeerSession session, Console console, Pending<Boolean> open) {
+    private Consumer<Message> printer(PeerSession session, Console console, Pending<Subscription> open) {
         Stop stop = session.stop();
         long most = count == null ? Long.MAX_VALUE : count;
         return new Consumer<>() {
@@ -141,18 +141,19 @@ public final class SubscribeCommand extends CliCommand {
 
             @Override
             public void accept(Message message) {
-                if (printed == most || open.await(LONG).isEmpty()) {
-                    return;
-                }
+                // What follows its end stays unread, for the next run with the same state folder.
+                Subscription own = open.await(LONG).orElseThrow();
                 try {
                     console.result(
                             () -> Received.json(message, String.valueOf(group.cluster)),
                             () -> Received.line(message, console.paint()));
                 } catch (Output.Closed | CommandFailed e) {
+                    own.close();
                     stop.because(e);
                 }
                 printed++;
                 if (printed == most) {
+                    own.close();
                     stop.with(ExitCode.DONE);
                 }
             }

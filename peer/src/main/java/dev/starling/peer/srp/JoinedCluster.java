@@ -25,6 +25,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** One group that a peer has joined. */
 final class JoinedCluster implements Cluster {
@@ -32,6 +33,7 @@ final class JoinedCluster implements Cluster {
     private static final int FETCHES_MAX = 4096;
     private static final Duration PATIENCE_MIN = Duration.ofMillis(10);
     private static final Duration ROTATION_LIVES = Duration.ofDays(7);
+    private static final Bytes ROTATION = SrpEvents.hash(Rotation.EVENT);
 
     private final SrpHost peer;
     private final ClusterKeys keys;
@@ -40,6 +42,8 @@ final class JoinedCluster implements Cluster {
     private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
     private final List<Ordered> ordered = new CopyOnWriteArrayList<>();
+    /** Held so that a new subscription gets each unread message once: as one that waits, or as one that comes. */
+    private final Object delivering = new Object();
     /** Guards itself. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
@@ -78,19 +82,42 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription subscribe(Consumer<Message> handler) {
-        Mailbox<Message> mailbox = new Mailbox<>(peer.driver(), name("messages"), handler, messages::remove);
-        messages.add(mailbox);
-        return mailbox;
+        return subscribe(message -> !isRotation(message), handler);
     }
 
     @Override
     public Subscription subscribe(String event, Consumer<Message> handler) {
         Bytes hash = SrpEvents.hash(event);
-        return subscribe(message -> {
-            if (message.eventHash().equals(hash)) {
-                handler.accept(message);
-            }
-        });
+        return subscribe(message -> message.eventHash().equals(hash), handler);
+    }
+
+    private Subscription subscribe(Predicate<Message> wanted, Consumer<Message> handler) {
+        Consumer<Message> reading = peer.unread().reading(handler);
+        Mailbox<Message> mailbox = new Mailbox<>(
+                peer.driver(),
+                name("messages"),
+                message -> {
+                    if (wanted.test(message)) {
+                        reading.accept(message);
+                    }
+                },
+                messages::remove);
+        synchronized (delivering) {
+            leftUnread(wanted).forEach(mailbox::put);
+            messages.add(mailbox);
+        }
+        return mailbox;
+    }
+
+    private List<Message> leftUnread(Predicate<Message> wanted) {
+        return peer.unread()
+                .waiting(message -> message.clusterId().equals(keys.clusterId())
+                        && message.subclusterId().equals(keys.subclusterId())
+                        && wanted.test(message));
+    }
+
+    private boolean isRotation(Message message) {
+        return keys.isStrict() && message.eventHash().equals(ROTATION);
     }
 
     @Override
@@ -98,9 +125,21 @@ final class JoinedCluster implements Cluster {
         if (patience.compareTo(PATIENCE_MIN) < 0) {
             throw new IllegalArgumentException("the patience is at least 10 ms, not " + patience.toMillis() + " ms");
         }
-        Ordered subscription =
-                new Ordered(peer.driver(), name("messages in order"), patience, handler, ordered::remove);
-        ordered.add(subscription);
+        Consumer<Message> reading = peer.unread().reading(handler);
+        Ordered subscription = new Ordered(
+                peer.driver(),
+                name("messages in order"),
+                patience,
+                message -> {
+                    if (!isRotation(message)) {
+                        reading.accept(message);
+                    }
+                },
+                ordered::remove);
+        synchronized (delivering) {
+            leftUnread(message -> true).forEach(subscription::put);
+            ordered.add(subscription);
+        }
         peer.withMachine(machine -> subscription.assume(machine.past()));
         return subscription;
     }
@@ -146,12 +185,17 @@ final class JoinedCluster implements Cluster {
     public Publication rotate(ClusterKeys next, Collection<Bytes> members) {
         requireStrict(keys);
         requireStrict(next);
+        if (next.sharedKey().equals(keys.sharedKey())) {
+            throw new IllegalArgumentException(
+                    "the next keys are those of this group, which shuts nobody out; take another secret");
+        }
         return publish(PublishOptions.DEFAULT.event(Rotation.EVENT).ttl(ROTATION_LIVES), Rotation.write(next, members));
     }
 
     @Override
     public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
         requireStrict(keys);
+        Rotation.boxKey(owner);
         return subscribe(Rotation.EVENT, message -> {
             if (message.signer().equals(owner)) {
                 Rotation.read(message.payload(), peer.identity()).ifPresent(handler);
@@ -232,8 +276,11 @@ final class JoinedCluster implements Cluster {
     }
 
     void delivered(Message message) {
-        messages.forEach(mailbox -> mailbox.put(message));
-        ordered.forEach(subscription -> subscription.put(message));
+        synchronized (delivering) {
+            peer.unread().opened(message);
+            messages.forEach(mailbox -> mailbox.put(message));
+            ordered.forEach(subscription -> subscription.put(message));
+        }
         fetched(message);
     }
 

@@ -31,17 +31,23 @@ final class Rotation {
         ByteBuffer out = ByteBuffer.allocate(KEY_BYTES + members.size() * ENTRY_BYTES)
                 .put(next.clusterId().shared());
         for (Bytes member : members) {
-            byte[] boxKey = X25519.fromEd25519Public(member.shared());
-            if (boxKey == null) {
-                throw new IllegalArgumentException(
-                        member + " is no Ed25519 key; take Message.signer() or Identity.publicKey()");
-            }
+            byte[] boxKey = boxKey(member);
             // Known to nobody who does not know what the box holds.
             byte[] ephemeral = Hashes.hmacSha256(next.sharedKey().shared(), member.shared());
             out.put(member.shared(), 0, HINT_BYTES)
                     .put(SealedBox.seal(next.sharedKey().shared(), boxKey, ephemeral));
         }
         return out.array();
+    }
+
+    /** @throws IllegalArgumentException for what cannot be a member's key */
+    static byte[] boxKey(Bytes member) {
+        byte[] boxKey = member.length() == KEY_BYTES ? X25519.fromEd25519Public(member.shared()) : null;
+        if (boxKey == null) {
+            throw new IllegalArgumentException(
+                    member + " is no Ed25519 key; take Message.signer() or Identity.publicKey()");
+        }
+        return boxKey;
     }
 
     /** Empty for who is left out. */

@@ -33,6 +33,7 @@ import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,6 +63,7 @@ public final class SrpHost {
     private final SrpMachine machine;
     private final @Nullable PeerStore store;
     private final KeptState kept;
+    private final Unread unread = new Unread();
     private final @Nullable PacketSpans spans;
     private final Pending<Reachability> ready;
     /** As it was last found out. */
@@ -150,7 +153,14 @@ public final class SrpHost {
     /** Queues the first commands: the state that was kept, and peers to begin with. May read a disk. */
     public void start() {
         if (store != null) {
-            run().command(new SrpCommand.Restore(store.load()));
+            SrpState state = store.load();
+            run().command(new SrpCommand.Restore(state));
+            if (!options.isIndexed()) {
+                Set<Bytes> ids = unread.open(store.shelf(Unread.SHELF), state.packets());
+                if (!ids.isEmpty()) {
+                    withMachine(srp -> srp.unread(ids));
+                }
+            }
         }
         for (Endpoint endpoint : options.bootstrapEndpoints()) {
             run().command(new SrpCommand.AddBootstrap(endpoint));
@@ -175,6 +185,10 @@ public final class SrpHost {
 
     long nextToken() {
         return tokens.incrementAndGet();
+    }
+
+    Unread unread() {
+        return unread;
     }
 
     Requests requests() {
@@ -272,7 +286,8 @@ public final class SrpHost {
 
     /** Each message of every group joined. */
     public Subscription onPacket(Consumer<Message> handler) {
-        Mailbox<Message> mailbox = new Mailbox<>(driver, label + " packets", handler, packetHandlers::remove);
+        Mailbox<Message> mailbox =
+                new Mailbox<>(driver, label + " packets", unread.reading(handler), packetHandlers::remove);
         packetHandlers.add(mailbox);
         return mailbox;
     }
@@ -350,6 +365,7 @@ public final class SrpHost {
     /** Takes an event of the machine; on the loop, must not block. */
     public void onEvent(SrpEvent event) {
         kept.onEvent(event);
+        unread.onEvent(event);
         switch (event) {
             case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
                 reachability = new Reachability(type, endpoint);
