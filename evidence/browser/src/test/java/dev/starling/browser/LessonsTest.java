@@ -120,6 +120,17 @@ final class LessonsTest {
             Chromium.sees(page, "#spread-text", "“can you hear me” has reached 19 of 19");
             goOn(page);
             act(page, "Make the links good again");
+            goOn(page);
+            act(page, "Send peer 19 into a tunnel");
+            goOn(page);
+            act(page, "Let peer 0 speak once more");
+            Chromium.sees(page, "#spread-text", "“are you still there” has reached 18 of 19");
+            assertThat(words(page, 19, 20)).containsOnly("not yet");
+            Chromium.screenshot(page, "lesson-loss-missed");
+            goOn(page);
+            act(page, "Let it come out");
+            Chromium.sees(page, "#spread-text", "“are you still there” has reached 19 of 19");
+            Chromium.screenshot(page, "lesson-loss-repaired");
             heldAtTheEnd(page, 2);
 
             Path file = folder.resolve("run.html");

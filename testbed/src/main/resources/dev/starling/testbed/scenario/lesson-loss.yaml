@@ -5,7 +5,7 @@ world: simulated
 transport: udp
 peers: 20
 topology: random:3
-patience: 20s
+patience: 5s
 event:
   - at: 1s
     do: publish 0 all is well
@@ -25,7 +25,7 @@ event:
       Copies were lost, and still everybody has it: each peer has asked three neighbours to send it everything, and one copy is enough.
       Compare how long it took. About as long as before? Then a copy came through to each. Seconds? Then somebody lost all three, and
       got it when it compared notes.
-  - at: 30s
+  - at: 14s
     do: loss 0
     press: Make the links good again
     show: charts
@@ -33,4 +33,23 @@ event:
     see: >-
       The first chart says when half of the peers, nearly all and the last one had each message. Loss costs little where another copy
       comes through, and seconds only if somebody has lost them all. The second says that everybody got both, the fourth how many datagrams were lost.
+  - at: 20s
+    do: partition 0-18 | 19
+    press: Send peer 19 into a tunnel
+    show: network
+    say: Losing all copies is rare, so make it happen. Peer 19 drives into a tunnel, where nothing reaches it.
+    see: Its neighbours go on sending to it. Nobody has told them.
+  - at: 21s
+    do: publish 0 are you still there
+    press: Let peer 0 speak once more
+    say: Peer 0 speaks while peer 19 is in there. It takes a moment until it is clear who will not hear it.
+    see: Everybody has it but peer 19, in grey. Each copy for it was lost, and nobody will send one again by himself.
+  - at: 27s
+    do: heal
+    press: Let it come out
+    say: Let peer 19 come out, and watch the dots called SYNC around it.
+    see: >-
+      It compares notes with a neighbour, the two find the one message in which they differ, and the neighbour hands it over. That is
+      repair: copies make it fast, comparing makes it sure.
+lasts: 40s
 checks: {coverage: 1, once-only: true}
