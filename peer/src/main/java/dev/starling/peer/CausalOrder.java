@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <pre>{@code cluster.subscribe(CausalOrder.of(message -> show(message)));}</pre>
  *
- * It has no clock: {@link Cluster#subscribeInOrder} adds a time-out. At most {@code waitingMax} messages wait. When one more would have to, the message that came first is handed on without
+ * It has no clock: {@link Cluster#subscribeInOrder} adds a time-out, and with a store it alone keeps for the next life what still waits. At most {@code waitingMax} messages wait. When one more would have to, the message that came first is handed on without
  * its predecessor, which may never come: it has expired, or never was. {@link #overtaken()} counts those. Of the
  * messages handed on, the last {@code rememberedMax} are known as predecessors. One message at a time, as subscriptions
  * do.

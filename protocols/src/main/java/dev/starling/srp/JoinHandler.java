@@ -89,7 +89,6 @@ final class JoinHandler {
     /** Announces ourselves now and a few times more, as when reachability or a group is new. */
     void soon() {
         early = 0;
-        unchangedTicks = 0;
         // Peers that begin together do not announce themselves together for ever.
         tick = context.random().nextInt(SETTLED_TICKS);
         earlySinceNs = context.now();
@@ -112,7 +111,9 @@ final class JoinHandler {
         } else {
             tick++;
         }
-        unchangedTicks = neighbours == context.peers.neighbours() ? Math.min(unchangedTicks + 1, UNCHANGED_TICKS) : 0;
+        unchangedTicks = !isEarly && neighbours == context.peers.neighbours()
+                ? Math.min(unchangedTicks + 1, UNCHANGED_TICKS)
+                : 0;
         neighbours = context.peers.neighbours();
         int every = settled ? SETTLED_TICKS : neighbours > 0 && unchangedTicks == UNCHANGED_TICKS ? 2 : 1;
         boolean full = context.peers.neighbours() >= context.config.limits().degree();

@@ -9,6 +9,7 @@ import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ final class PublishHandler {
     private final Openings openings;
     /** Restored packets that are delivered all the same. Looked up, never iterated. */
     private Set<Bytes> unread = Set.of();
+    /** Those of them whose group has not been joined yet. */
+    private final Set<Bytes> owed = new HashSet<>(0);
 
     PublishHandler(SrpContext context, Multicast multicast, Openings openings, Listener listener) {
         this.openings = openings;
@@ -225,8 +228,7 @@ final class PublishHandler {
             if (packet == null || packet.index() > 0 || !Groups.idOf(packet).equals(group)) {
                 continue;
             }
-            if ((unread.contains(id) || context.seenPackets.contains(id, context.now()))
-                    && !openings.wasDelivered(id)) {
+            if ((owed.remove(id) || context.seenPackets.contains(id, context.now())) && !openings.wasDelivered(id)) {
                 due.add(packet);
                 continue;
             }
@@ -243,6 +245,7 @@ final class PublishHandler {
 
     void unread(Set<Bytes> packetIds) {
         unread = Set.copyOf(packetIds);
+        owed.addAll(packetIds);
     }
 
     /** The messages that are here and will not be delivered from now on. */

@@ -7,7 +7,6 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PublishOptions;
-import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
@@ -109,9 +108,33 @@ class UnreadTest {
     void a_store_of_the_first_release_delivers_nothing_again() {
         say(KEYS);
         life(KEYS, cluster -> {});
-        Shelf shelf = store.shelf("srp-unread");
-        assertThat(shelf.records()).hasSameSizeAs(SAID);
-        shelf.records().forEach(shelf::remove);
+        store.shelf("srp-read").whole(Bytes.EMPTY);
         assertThat(life(KEYS, this::all)).isEmpty();
+        assertThat(life(KEYS, this::all)).isEmpty();
+    }
+
+    @Test
+    void own_messages_are_not_delivered_in_the_next_life() {
+        life(KEYS, cluster -> cluster.publish("mine"));
+        assertThat(life(KEYS, this::all)).isEmpty();
+    }
+
+    @Test
+    void a_backlog_longer_than_a_subscription_s_queue_comes_whole() {
+        ClusterKeys keys = KEYS.strict();
+        Peer writer =
+                world.peer(options -> options.bootstrap(seed.localEndpoint().toString()));
+        Cluster cluster = writer.cluster(keys);
+        life(keys, unheard -> {
+            for (int i = 0; i < 4200; i++) {
+                cluster.publish("line " + i);
+                world.run(Duration.ofMillis(10));
+            }
+        });
+        assertThat(life(keys, late -> {
+                    world.run(MOMENT);
+                    all(late);
+                }))
+                .hasSize(4200);
     }
 }

@@ -141,7 +141,8 @@ public final class SubscribeCommand extends CliCommand {
 
             @Override
             public void accept(Message message) {
-                // What follows its end stays unread, for the next run with the same state folder.
+                // A message that throws here, and all behind the end, stay unread for the next run with the same state
+                // folder.
                 Subscription own = open.await(LONG).orElseThrow();
                 try {
                     console.result(
@@ -150,6 +151,7 @@ public final class SubscribeCommand extends CliCommand {
                 } catch (Output.Closed | CommandFailed e) {
                     own.close();
                     stop.because(e);
+                    throw e;
                 }
                 printed++;
                 if (printed == most) {

@@ -28,6 +28,9 @@ public final class Mailbox<T> implements Inbox<T> {
     private final Consumer<? super Mailbox<T>> onClose;
     private final Deque<T> queue = new ArrayDeque<>();
     private long queuedBytes;
+    /** Places beyond the usual ones, until the queue is empty. */
+    private int granted;
+
     private long dropped;
     private boolean closed;
 
@@ -59,11 +62,24 @@ public final class Mailbox<T> implements Inbox<T> {
                 return;
             }
             int bytes = bytesOf.applyAsInt(message);
-            if (queue.size() >= QUEUED_MAX || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
+            if (queue.size() >= QUEUED_MAX + granted || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
                 dropped++;
                 return;
             }
             queuedBytes += bytes;
+            queue.add(message);
+        }
+        waitPoint.signal();
+    }
+
+    /** Queues something that is not dropped and takes nobody's place; the caller keeps their number bounded. */
+    public void keep(T message) {
+        synchronized (queue) {
+            if (closed) {
+                return;
+            }
+            granted++;
+            queuedBytes += bytesOf.applyAsInt(message);
             queue.add(message);
         }
         waitPoint.signal();
@@ -103,6 +119,7 @@ public final class Mailbox<T> implements Inbox<T> {
         synchronized (queue) {
             T next = closed ? null : queue.poll();
             queuedBytes -= next == null ? 0 : bytesOf.applyAsInt(next);
+            granted = queue.isEmpty() ? 0 : granted;
             return next;
         }
     }

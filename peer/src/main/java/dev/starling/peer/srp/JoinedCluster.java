@@ -103,7 +103,7 @@ final class JoinedCluster implements Cluster {
                 },
                 messages::remove);
         synchronized (delivering) {
-            leftUnread(wanted).forEach(mailbox::put);
+            leftUnread(wanted).forEach(mailbox::keep);
             messages.add(mailbox);
         }
         return mailbox;
@@ -137,10 +137,10 @@ final class JoinedCluster implements Cluster {
                 },
                 ordered::remove);
         synchronized (delivering) {
-            leftUnread(message -> true).forEach(subscription::put);
+            leftUnread(message -> true).forEach(subscription::keep);
             ordered.add(subscription);
         }
-        peer.withMachine(machine -> subscription.assume(machine.past()));
+        peer.withMachine(machine -> subscription.past(machine.past()));
         return subscription;
     }
 
@@ -277,16 +277,20 @@ final class JoinedCluster implements Cluster {
 
     void delivered(Message message) {
         synchronized (delivering) {
-            peer.unread().opened(message);
-            messages.forEach(mailbox -> mailbox.put(message));
-            ordered.forEach(subscription -> subscription.put(message));
+            if (peer.unread().wasLeft(message)) {
+                messages.forEach(mailbox -> mailbox.keep(message));
+                ordered.forEach(subscription -> subscription.keep(message));
+            } else {
+                messages.forEach(mailbox -> mailbox.put(message));
+                ordered.forEach(subscription -> subscription.put(message));
+            }
         }
         fetched(message);
     }
 
     /** An own message is not delivered, but others follow it. */
     void published(Bytes packetId) {
-        ordered.forEach(subscription -> subscription.assume(List.of(packetId)));
+        ordered.forEach(subscription -> subscription.published(packetId));
     }
 
     void streamed(SrpEvent.Streamed event) {

@@ -89,6 +89,11 @@ final class Ordered implements Subscription {
         tasks.put(new Task(message.payload().length(), () -> take(message)));
     }
 
+    /** One that an earlier life has left: it is in memory anyway. */
+    void keep(Message message) {
+        tasks.keep(new Task(0, () -> take(message)));
+    }
+
     private void take(Message message) {
         Bytes id = message.packetId();
         order.accept(message);
@@ -105,9 +110,14 @@ final class Ordered implements Subscription {
         }
     }
 
-    /** These messages will not come, and nothing waits for them. */
-    void assume(List<Bytes> packetIds) {
-        tasks.put(new Task(0, () -> packetIds.forEach(order::assume)));
+    /** These messages will not come, and nothing waits for them; once. */
+    void past(List<Bytes> packetIds) {
+        tasks.keep(new Task(0, () -> packetIds.forEach(order::assume)));
+    }
+
+    /** The same for an own message. */
+    void published(Bytes packetId) {
+        tasks.put(new Task(0, () -> order.assume(packetId)));
     }
 
     @Override

@@ -163,7 +163,7 @@ public final class Claims {
             double extra = mean(all, Spread.Calm::extraDatagrams);
             tell(
                     "extra-" + size,
-                    at + "datagrams a peer and message beyond 1 and idling",
+                    at + "datagrams a peer and message beyond 1 and idle",
                     OURS,
                     extra,
                     "",

@@ -43,7 +43,7 @@ event:
     do: publish 0 are you still there
     press: Let peer 0 speak once more
     say: Peer 0 speaks while peer 19 is in there. It takes a moment until it is clear who will not hear it.
-    see: Everybody has it but peer 19, in grey. Each copy for it was lost, and nobody will send one again by himself.
+    see: Everybody has it but peer 19, in grey. Each copy for it was lost, and no sender knows that.
   - at: 27s
     do: heal
     press: Let it come out
