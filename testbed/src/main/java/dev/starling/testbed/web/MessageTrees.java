@@ -15,12 +15,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of each published item over the peers, from the log of observations: whoever is given it has it from the last
- * message that carries items and that came before. With several items at once on the same link that is a good guess; traces
+ * The way of each published item over the peers, from the log of observations: whoever is given it has it from a
+ * message that carries items and that came just before. With several items at once on the same link that is a good guess; traces
  * know. It follows the log, which in a large run forgets a message before it has reached everybody. Safe for several threads.
  */
 final class MessageTrees implements TraceSource {
-    private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE", "SYNC");
+    private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE");
+
+    /** So long before an application was told, on sockets, a datagram may have brought it its item. */
+    private static final long TOLD_WITHIN_NS = 1_000_000_000L;
 
     /** Of the messages that came to a peer so many are remembered. */
     private static final int REMEMBERED = 8;
@@ -203,6 +206,10 @@ final class MessageTrees implements TraceSource {
         Came came = seen != null ? seen : new Came(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs);
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
+        if (came.kind.equals("PUBLISH")) {
+            // It has not brought the next item as well.
+            cameTo(peer).remove(came);
+        }
         tree.lastNs = Math.max(tree.lastNs, timeNs);
         if (came.from < 0) {
             Came relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
@@ -211,18 +218,30 @@ final class MessageTrees implements TraceSource {
     }
 
     /**
-     * The last message that came at a time or before it, but not before the item was published: from somebody who has the item, where
-     * there is one. On sockets copies come from all sides until the application is told, even from those who have it from this peer.
+     * What has brought a peer the item that it has at a time. On sockets copies come from all sides until the application is told, even
+     * from those who have it from this peer: there it is the first of the datagrams that have come lately. Otherwise it is the last message,
+     * from somebody who has the item where there is one.
+     *
+     * @param before the latest first
      */
     private static @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
-        Came other = null;
-        for (Came each : before) {
-            if (each.timeNs <= timeNs && each.timeNs >= tree.published.timeNs() && !hasItFrom(tree, each.from, peer)) {
-                if (each.from == tree.published.peer() || tree.hops.containsKey(each.from)) {
+        List<Came> possible = before.stream()
+                .filter(each -> each.timeNs <= timeNs && each.timeNs >= tree.published.timeNs())
+                .filter(each -> !hasItFrom(tree, each.from, peer))
+                .toList();
+        if (!possible.isEmpty() && possible.getFirst().timeNs < timeNs) {
+            for (Came each : possible.reversed()) {
+                if (each.kind.equals("PUBLISH") && each.timeNs >= timeNs - TOLD_WITHIN_NS) {
                     return each;
                 }
-                other = other == null ? each : other;
             }
+        }
+        Came other = null;
+        for (Came each : possible) {
+            if (each.from == tree.published.peer() || tree.hops.containsKey(each.from)) {
+                return each;
+            }
+            other = other == null ? each : other;
         }
         return other;
     }

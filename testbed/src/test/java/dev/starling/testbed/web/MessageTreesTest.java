@@ -39,6 +39,19 @@ final class MessageTreesTest {
     }
 
     @Test
+    void the_first_copy_is_the_way_in_whichever_order_applications_are_told() {
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        passes(0, 1, 1, 10);
+        passes(1, 2, 11, 20);
+        passes(2, 3, 21, 30);
+        passes(3, 2, 31, 40);
+        log.saw(new Observation.Delivered(41, 2, "x"));
+        log.saw(new Observation.Delivered(42, 3, "x"));
+        log.saw(new Observation.Delivered(43, 1, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1", "p3", "p2"));
+    }
+
+    @Test
     void who_has_it_before_its_publisher_has_written_it_down_is_on_the_way_too() {
         passes(0, 1, 1, 10);
         log.saw(new Observation.Delivered(10, 1, "x"));
