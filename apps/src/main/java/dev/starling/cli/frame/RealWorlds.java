@@ -27,26 +27,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sockets, the wall clock, the disk and the process's signals. */
 public final class RealWorlds implements Worlds {
-    private final CompletableFuture<?> prepared;
+    private final Runnable prepared;
 
     public RealWorlds() {
-        this(CompletableFuture.completedFuture(true));
+        this(() -> {});
     }
 
-    private RealWorlds(CompletableFuture<?> prepared) {
+    private RealWorlds(Runnable prepared) {
         this.prepared = prepared;
     }
 
     /** For a command that will open a host at once. */
     public static RealWorlds withHeadStart() {
-        return new RealWorlds(HeadStart.begin());
+        return new RealWorlds(HeadStart.begin()::await);
     }
 
     @Override
@@ -61,7 +60,7 @@ public final class RealWorlds implements Worlds {
 
     @Override
     public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
-        prepared.join();
+        prepared.run();
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"))
                 .whenBroken(peer -> broken.run());
         if (files.certificate() != null) {
