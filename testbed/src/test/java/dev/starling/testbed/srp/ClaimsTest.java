@@ -14,9 +14,9 @@ class ClaimsTest {
     void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
         List<Figure> told = new ArrayList<>();
         Findings findings =
-                Claims.run(new Claims.Plan(Set.of(Claims.Part.SPREAD), 48, List.of(), 1, 1), Progress.NONE, told::add);
+                Claims.run(new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 1, 1), Progress.NONE, told::add);
         assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
-        assertThat(findings.html()).contains("<svg", "48 peers").doesNotContain("http", "src=", "DOES NOT HOLD");
+        assertThat(findings.html()).contains("<svg", "128 peers").doesNotContain("http", "src=", "DOES NOT HOLD");
     }
 
     @Test
