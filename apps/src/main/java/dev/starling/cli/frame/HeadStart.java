@@ -2,10 +2,11 @@ package dev.starling.cli.frame;
 
 import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
-import dev.starling.net.RealWorld;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Has another core set up what every host needs, Netty and the ciphers, while the command line is still being read. */
 final class HeadStart {
@@ -13,14 +14,14 @@ final class HeadStart {
 
     private HeadStart() {}
 
-    static HeadStart begin() {
+    static HeadStart begin(Supplier<World> worlds) {
         HeadStart start = new HeadStart();
-        Thread.ofPlatform().daemon().name("head start").start(start::run);
+        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds));
         return start;
     }
 
-    private void run() {
-        try (RealWorld world = RealWorld.open()) {
+    private void run(Supplier<World> worlds) {
+        try (World world = worlds.get()) {
             world.links();
         } catch (PeerException sameForTheCommand) {
             // Its own world will meet that, too, and say so.

@@ -45,7 +45,7 @@ public final class RealWorlds implements Worlds {
 
     /** For a command that will open a host at once. */
     public static RealWorlds withHeadStart() {
-        return new RealWorlds(HeadStart.begin()::await);
+        return new RealWorlds(HeadStart.begin(RealWorld::open)::await);
     }
 
     @Override
