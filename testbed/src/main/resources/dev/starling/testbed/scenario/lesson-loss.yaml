@@ -22,7 +22,7 @@ event:
     press: Let peer 0 speak again
     say: The same again. Will anybody miss it? The dots called SYNC are notes by which neighbours compare what they have.
     see: >-
-      Copies were lost, and still everybody has it: each peer has asked three neighbours to send it everything, and one copy is enough.
+      Copies were lost, and still everybody has it, or soon will: each peer has asked three neighbours to send it everything, and one copy is enough.
       Compare how long it took. About as long as before? Then a copy came through to each. Seconds? Then somebody lost all three, and
       got it when it compared notes.
   - at: 14s
@@ -38,12 +38,12 @@ event:
     press: Send peer 19 into a tunnel
     show: network
     say: Losing all copies is rare, so make it happen. Peer 19 drives into a tunnel, where nothing reaches it.
-    see: Its neighbours go on sending to it. Nobody has told them.
+    see: Nobody tells its neighbours. They go on sending to it until it has been silent for long.
   - at: 21s
     do: publish 0 are you still there
     press: Let peer 0 speak once more
     say: Peer 0 speaks while peer 19 is in there. It takes a moment until it is clear who will not hear it.
-    see: Everybody has it but peer 19, in grey. Each copy for it was lost, and no sender knows that.
+    see: Everybody has it but peer 19, in grey. No copy could reach it, and it does not know that it lacks anything.
   - at: 27s
     do: heal
     press: Let it come out
