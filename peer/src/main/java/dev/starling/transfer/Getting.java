@@ -236,6 +236,8 @@ public final class Getting implements AutoCloseable {
     private Pipe stream(Partner partner, Duration within) {
         Connection connection = transfers.peer().connect(partner.addresses(), within);
         Pipe stream = new StreamPipe(connection.open(Transfers.PROTOCOL));
+        byte[] ticket = Transfers.ticket(Objects.requireNonNull(agreed).keys()).shared();
+        stream.write(ticket, 0, ticket.length);
         reached = true;
         return stream;
     }

@@ -161,13 +161,14 @@ final class SendingSession implements AutoCloseable {
             Optional<Partner> partner = agreed.partner();
             if (partner.isPresent()) {
                 Arrivals arrivals = new Arrivals(partner.get());
-                transfers.expect(partner.get().peer(), arrivals::serve);
+                Bytes ticket = Transfers.ticket(agreed.keys());
+                transfers.expect(partner.get().peer(), ticket, arrivals::serve);
                 try {
                     made.say(Offered.message(contents.listing(), options.from()));
                     wanted(talk);
                     arrivals.await(() -> transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN));
                 } finally {
-                    transfers.expectNot(partner.get().peer());
+                    transfers.expectNot(partner.get().peer(), ticket);
                 }
             } else {
                 ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;

@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -7,6 +8,8 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
+import dev.starling.wormhole.WormholeKeys;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -23,6 +26,8 @@ import java.util.function.Consumer;
  */
 public final class Transfers {
     static final String PROTOCOL = "/starling/transfer/1.0.0";
+    private static final int TICKET_BYTES = 32;
+    private static final Duration TICKET_WITHIN = Duration.ofSeconds(30);
 
     /** So that there is one for each host. */
     private record Joined(Transfers transfers) implements HostProtocol {}
@@ -30,8 +35,8 @@ public final class Transfers {
     private final Peer peer;
     private final ProtocolHost host;
     private final Fellows fellows;
-    /** Those who have been told to come for something. */
-    private final Map<PeerId, Consumer<Pipe>> expected = new ConcurrentHashMap<>();
+    /** Those who have been told to come for something; one peer may come for several things at once. */
+    private final Map<PeerId, Map<Bytes, Consumer<Pipe>>> expected = new ConcurrentHashMap<>();
 
     private Transfers(Peer peer, ProtocolHost host) {
         this.peer = peer;
@@ -84,17 +89,30 @@ public final class Transfers {
         return fellows;
     }
 
-    /** Whoever proves to be this peer is served by {@code session}, on a thread that may wait. */
-    void expect(PeerId who, Consumer<Pipe> session) {
-        expected.put(who, session);
+    /** What a receiver says first on his stream: of which meeting it is. Only the two who have met know it. */
+    static Bytes ticket(WormholeKeys keys) {
+        return Bytes.wrap(keys.derive(PROTOCOL));
     }
 
-    void expectNot(PeerId who) {
-        expected.remove(who);
+    /** Whoever proves to be this peer and has the ticket is served by {@code session}, on a thread that may wait. */
+    void expect(PeerId who, Bytes ticket, Consumer<Pipe> session) {
+        expected.compute(who, (same, sessions) -> {
+            Map<Bytes, Consumer<Pipe>> all = sessions == null ? new ConcurrentHashMap<>() : sessions;
+            all.put(ticket, session);
+            return all;
+        });
+    }
+
+    void expectNot(PeerId who, Bytes ticket) {
+        expected.computeIfPresent(who, (same, sessions) -> {
+            sessions.remove(ticket);
+            return sessions.isEmpty() ? null : sessions;
+        });
     }
 
     private void serve(Stream stream) {
-        Consumer<Pipe> session = expected.get(stream.connection().remote());
+        Map<Bytes, Consumer<Pipe>> sessions = expected.get(stream.connection().remote());
+        Consumer<Pipe> session = sessions == null ? null : sessions.get(ticketOf(stream));
         if (session == null) {
             host.count("transfer-unexpected");
             stream.reset();
@@ -103,5 +121,12 @@ public final class Transfers {
                     "nobody waits for " + stream.connection().remote());
         }
         session.accept(new StreamPipe(stream));
+    }
+
+    private static Bytes ticketOf(Stream stream) {
+        stream.timeout(TICKET_WITHIN);
+        Bytes ticket = Bytes.wrap(stream.readExactly(TICKET_BYTES));
+        stream.timeout(Duration.ZERO);
+        return ticket;
     }
 }

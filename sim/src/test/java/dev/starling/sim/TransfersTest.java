@@ -179,6 +179,46 @@ class TransfersTest {
         assertThat(film.read).hasValue(film.bytes.length);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 5, 40, 300})
+    void one_peer_gets_two_things_of_another_at_once_and_each_is_what_its_code_says(long apartMs) {
+        Film first = new Film();
+        Film second = new Film();
+        second.bytes[0]++;
+        Disk one = new Disk();
+        Disk other = new Disk();
+        Transfers sender = Transfers.on(open());
+        Peer receiver = open();
+        try (Sending early = sender.send(first, TransfersTest::set);
+                Sending late = sender.send(second, TransfersTest::set)) {
+            Code code = early.code();
+            Code lateCode = late.code();
+            world.spawn("the first", () -> take(receiver, code, one));
+            world.run(Duration.ofMillis(apartMs));
+            take(receiver, lateCode, other);
+            world.run(Duration.ofSeconds(2));
+            isThere(first, one);
+            isThere(second, other);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 5, 40, 300})
+    void one_peer_may_use_a_code_twice_at_once(long apartMs) {
+        Film film = new Film();
+        List<Disk> disks = List.of(new Disk(), new Disk());
+        Peer receiver = open();
+        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(2)))) {
+            Code code = sending.code();
+            for (Disk disk : disks) {
+                world.spawn("receiver", () -> take(receiver, code, disk));
+                world.run(Duration.ofMillis(apartMs));
+            }
+            world.run(Duration.ofSeconds(15));
+            disks.forEach(disk -> isThere(film, disk));
+        }
+    }
+
     @Test
     void a_text_is_there_at_once() {
         try (Sending sending = Transfers.on(open()).send("under the mat", TransfersTest::set);
