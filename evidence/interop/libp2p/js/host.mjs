@@ -20,6 +20,10 @@ const MUXER = {
   streamOptions: { maxStreamWindowSize: WINDOW_BYTES_MAX, maxReadBufferLength: 2 * WINDOW_BYTES_MAX }
 }
 
+// Past 4 MiB unsent, js-libp2p stops reading TLS; a WebSocket goes on bringing bytes, and at 4 MiB unread it ends the
+// connection. So it is to go on writing while the other side is held up for a moment.
+const WEB_SOCKETS = { maxBufferedAmount: 256 << 20 }
+
 const PATIENCE_MS = 60_000
 const CONNECTIONS = {
   maxConnections: 100_000,
@@ -86,7 +90,7 @@ export async function createHost (options) {
   const common = {
     privateKey: privateKey ?? await generateKeyPair('Ed25519'),
     addresses: { listen },
-    transports: [tcp(), webSockets(pem ? { https: certified(pem) } : {}), ...await quicFor(listen, quic)],
+    transports: [tcp(), webSockets({ ...pem ? { https: certified(pem) } : {}, ...defaults ? {} : WEB_SOCKETS }), ...await quicFor(listen, quic)],
     connectionEncrypters: security.map(name => watched(SECURITY[name]()))
   }
   if (defaults) {
