@@ -16,6 +16,9 @@ final class TimeLineTest {
             () => { const s = starling.store; return JSON.stringify([[...s.peers], [...s.links.keys()].sort(), s.traffic, s.lost, [...s.items],
               s.summary.published, s.summary.delivered, [...s.missing], [...s.dead], s.cut, [...s.seeds], s.seedLinks.length]); }""";
 
+    private static final String DELIVERED =
+            "text => [...starling.store.items.values()].find(item => item.text === text)?.delivered";
+
     private static Page open(Chromium chromium, Testbed testbed, String more) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.navigate(testbed.page().url() + more);
@@ -64,8 +67,7 @@ final class TimeLineTest {
             List<Observation> given = deliveries(testbed, "half of you");
             int some = Math.min(3, given.size());
             travel(page, given.get(some - 1).timeNs());
-            assertThat(page.evaluate("() => [...starling.store.items.values()].at(-1).delivered"))
-                    .isEqualTo(some);
+            assertThat(page.evaluate(DELIVERED, "half of you")).isEqualTo(some);
             page.click("#tl-now");
             assertThat(page.evaluate(SHOWN)).isEqualTo(now);
 
@@ -102,8 +104,7 @@ final class TimeLineTest {
             page.waitForFunction("() => [...starling.store.items.values()].some(item => item.text === 'once more')");
             page.click("#tab-spacetime");
             page.click("#tl-play");
-            page.waitForFunction(
-                    "() => starling.store.past && [...starling.store.items.values()].at(-1).delivered > 5");
+            page.waitForFunction("() => starling.store.past && (" + DELIVERED + ")('once more') > 5");
             page.click("#tl-play");
             String address = (String) page.evaluate("() => location.hash.slice(1)");
             assertThat(address).contains("view=spacetime", "trace=", "time=");
