@@ -140,9 +140,9 @@ final class JobNet {
                 }
                 boolean passes = cuts.passes(number, other);
                 if (watch.on() && passes) {
-                    flights.sent(nowNs, number, other, kind(data), data);
+                    sent(nowNs, number, other, data);
                 } else if (watch.on()) {
-                    flights.stopped(nowNs, number, other, kind(data), data.length, "cut");
+                    flights.stopped(nowNs, number, other, kind(SrpCodec.decode(data)), data.length, "cut");
                 }
                 return passes;
             }
@@ -165,8 +165,23 @@ final class JobNet {
         };
     }
 
-    private static String kind(byte[] data) {
-        return switch (SrpCodec.decode(data)) {
+    private void sent(long nowNs, int from, int to, byte[] data) {
+        SrpCodec.Decoded decoded = SrpCodec.decode(data);
+        String kind = kind(decoded);
+        if (kind.equals("PUBLISH") && decoded instanceof SrpCodec.Decoded.Ok ok) {
+            flights.sent(nowNs, from, to, kind, data, item(ok.packet().packetId()));
+        } else {
+            flights.sent(nowNs, from, to, kind, data);
+        }
+    }
+
+    /** What observations call a packet that was published. */
+    static String item(Bytes packetId) {
+        return packetId.hex().substring(0, 16);
+    }
+
+    private static String kind(SrpCodec.Decoded decoded) {
+        return switch (decoded) {
             case SrpCodec.Decoded.Ok ok -> ok.packet().type().name();
             case SrpCodec.Decoded.Refused refused -> "other";
         };
@@ -176,6 +191,13 @@ final class JobNet {
     void says(int from, PeerId to, String kind, byte[] content) {
         if (watch.on()) {
             number(to).ifPresent(other -> flights.sent(nowNs(), from, other, kind, content));
+        }
+    }
+
+    /** A peer writes a published item to another. */
+    void passesOn(int from, PeerId to, String item, byte[] content) {
+        if (watch.on()) {
+            number(to).ifPresent(other -> flights.sent(nowNs(), from, other, "MESSAGE", content, item));
         }
     }
 

@@ -163,7 +163,7 @@ public final class SrpJob implements MainJob {
         cluster.subscribe(message -> {
             counts.received(message.packetId());
             member.received.incrementAndGet();
-            net.delivered(number, item(message.packetId()));
+            net.delivered(number, JobNet.item(message.packetId()));
         });
         members.put(number, member);
         net.reachable(number, peer.localEndpoint());
@@ -201,10 +201,6 @@ public final class SrpJob implements MainJob {
         Optional<Peer.Reachability> found = member.peer.ready().await(settings.patience());
         found.ifPresent(reachability -> net.reachable(member.number, reachability.endpoint()));
         return found.isPresent();
-    }
-
-    private static String item(Bytes packetId) {
-        return packetId.hex().substring(0, 16);
     }
 
     private boolean awaitLinks(List<Topology.Edge> edges) {
@@ -272,7 +268,7 @@ public final class SrpJob implements MainJob {
         long begunNs = net.nowNs();
         Publication publication = source.cluster.publish(text);
         Bytes id = publication.stored().await(settings.patience()).orElseThrow();
-        net.published(from, item(id), text, begunNs);
+        net.published(from, JobNet.item(id), text, begunNs);
         return counts.awaitReceivers(id, members.size() - 1, world, settings.patience(), progress);
     }
 

@@ -169,7 +169,7 @@ public final class StreamJob implements MainJob {
 
         private void say(Connection connection, byte[] message) {
             try (Stream stream = connection.open(MESSAGE)) {
-                net.says(number, connection.remote(), "MESSAGE", message);
+                net.passesOn(number, connection.remote(), item(message), message);
                 stream.write(message);
             } catch (PeerException gone) {
                 // A peer that was killed meanwhile: the others carry the message.

@@ -50,6 +50,12 @@ public final class Flights {
         watch.saw(new Observation.Sent(nowNs, flight.message, from, to, kind, content.length));
     }
 
+    /** A message leaves that has a published item in it. */
+    public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content, String item) {
+        watch.carries(messages, item);
+        sent(nowNs, from, to, kind, content);
+    }
+
     /** A message was stopped where it would have left. */
     public synchronized void stopped(long nowNs, int from, int to, String kind, int bytes, String reason) {
         long message = messages++;

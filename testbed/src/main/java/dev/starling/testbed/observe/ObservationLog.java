@@ -2,6 +2,7 @@ package dev.starling.testbed.observe;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,12 @@ public final class ObservationLog implements Watch {
      */
     public record Batch(long first, List<Observation> observations, long next, long missed) {}
 
+    private record Load(long message, String item) {}
+
     private final @Nullable Observation[] ring;
+    /** By the number of the message; half as many as observations, since each message has two. */
+    private final @Nullable Load[] loads;
+
     private final List<Watch> followers = new ArrayList<>(2);
     private final StandingSeeds seeds = new StandingSeeds();
     private long count;
@@ -33,6 +39,7 @@ public final class ObservationLog implements Watch {
             throw new IllegalArgumentException("a log keeps at least one observation, not " + capacity);
         }
         ring = new Observation[capacity];
+        loads = new Load[capacity / 2 + 1];
     }
 
     @Override
@@ -40,6 +47,17 @@ public final class ObservationLog implements Watch {
         ring[(int) (count++ % ring.length)] = observation;
         seeds.saw(observation);
         followers.forEach(follower -> follower.saw(observation));
+    }
+
+    @Override
+    public synchronized void carries(long message, String item) {
+        loads[(int) (message % loads.length)] = new Load(message, item);
+    }
+
+    /** The item that one of the latest messages has in it. */
+    public synchronized Optional<String> itemOf(long message) {
+        Load load = loads[(int) (message % loads.length)];
+        return load != null && load.message == message ? Optional.of(load.item) : Optional.empty();
     }
 
     /** One more who is told of each observation from now on, by one thread at a time; must not block. */

@@ -17,6 +17,9 @@ public interface Watch {
     /** Takes one observation. */
     void saw(Observation observation);
 
+    /** The message of this number, which is about to be sent, has a published item in it. */
+    default void carries(long message, String item) {}
+
     /** Whether anybody looks; ask before going to any length. */
     default boolean on() {
         return true;

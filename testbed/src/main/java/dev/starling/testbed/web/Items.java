@@ -47,14 +47,7 @@ final class Items {
 
     private final BitSet present = new BitSet();
     private final Map<Integer, Integer> missing = new TreeMap<>();
-    private final LinkedHashMap<String, Item> items = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Item> eldest) {
-            return size() > KEPT_MAX;
-        }
-    };
+    private final LinkedHashMap<String, Item> items = new LinkedHashMap<>();
     private final LinkedHashMap<String, List<Observation.Delivered>> early = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -101,10 +94,18 @@ final class Items {
         Item item = new Item(published, present);
         items.put(item.id, item);
         item.waiting.stream().forEach(peer -> missing.merge(peer, 1, Integer::sum));
+        if (items.size() > KEPT_MAX) {
+            // Nobody would learn any more that it has come.
+            items.pollFirstEntry().getValue().waiting.stream().forEach(this::lacksOneLess);
+        }
         List<Observation.Delivered> before = early.remove(item.id);
         if (before != null) {
             before.forEach(this::delivered);
         }
+    }
+
+    private void lacksOneLess(int peer) {
+        missing.computeIfPresent(peer, (number, count) -> count == 1 ? null : count - 1);
     }
 
     void delivered(Observation.Delivered delivered) {
@@ -116,7 +117,7 @@ final class Items {
             item.waiting.clear(peer);
             item.delays.add(Math.max(0, delivered.timeNs() - item.publishedNs));
             item.changed = true;
-            missing.computeIfPresent(peer, (number, count) -> count == 1 ? null : count - 1);
+            lacksOneLess(peer);
         } else if (peer != item.from) {
             item.later++;
             item.changed = true;

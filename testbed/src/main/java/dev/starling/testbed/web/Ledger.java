@@ -16,6 +16,7 @@ import java.util.TreeSet;
 final class Ledger {
     private static final int KINDS_MAX = 64;
     private static final int ASKED_MAX = 60;
+    private static final int DEAD_MAX = 2000;
 
     /** Counts of one kind of message. */
     static final class Traffic {
@@ -36,7 +37,7 @@ final class Ledger {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Integer, Long> eldest) {
-            return size() > ASKED_MAX;
+            return size() > DEAD_MAX;
         }
     };
     /** What was asked for last, and what came of it. */

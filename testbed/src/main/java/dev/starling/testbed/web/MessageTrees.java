@@ -15,15 +15,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of each published item over the peers, from the log of observations: whoever is given it has it from a
- * message that carries items and that came just before. With several items at once on the same link that is a good guess; traces
- * know. It follows the log, which in a large run forgets a message before it has reached everybody. Safe for several threads.
+ * The way of each published item over the peers, from the log of observations: whoever is given it has it from the first
+ * message that came with it. One that travels in fragments is taken to be from whoever sent the last before it was given.
+ * It follows the log, which in a large run forgets a message before it has reached everybody. Safe for several threads.
  */
 final class MessageTrees implements TraceSource {
     private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE");
 
-    /** So long before an application was told, on sockets, a datagram may have brought it its item. */
-    private static final long TOLD_WITHIN_NS = 1_000_000_000L;
+    /** Of so many items a peer's first copy is remembered, until its application is told. */
+    private static final int FIRSTS_MAX = 64;
 
     /** Of the messages that came to a peer so many are remembered. */
     private static final int REMEMBERED = 8;
@@ -38,7 +38,9 @@ final class MessageTrees implements TraceSource {
 
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
+    private final ObservationLog log;
     private final Map<Integer, Deque<Came>> latest = new HashMap<>();
+    private final Map<Integer, LinkedHashMap<String, Came>> firsts = new HashMap<>();
     /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
     private final Deque<Early> early = new ArrayDeque<>();
 
@@ -46,14 +48,15 @@ final class MessageTrees implements TraceSource {
 
     /** Of what the log still has, and of all that it gets from now on. */
     MessageTrees(ObservationLog log) {
+        this.log = log;
         synchronized (log) {
             log.since(log.oldest(), Integer.MAX_VALUE).observations().forEach(this::saw);
             log.follow(this::saw);
         }
     }
 
-    /** A message that may have carried an item. */
-    private record Came(int from, String kind, long sentNs, long timeNs) {}
+    /** @param item what it had in it; empty where that is not known */
+    private record Came(int from, String kind, long sentNs, long timeNs, String item) {}
 
     /** @param before what had come to that peer by then */
     private record Early(Observation.Delivered delivered, List<Came> before) {}
@@ -145,21 +148,40 @@ final class MessageTrees implements TraceSource {
                 sentNs.pollFirstEntry();
             }
         } else if (observation instanceof Observation.Received each && CARRIERS.contains(each.kind())) {
-            Deque<Came> last = cameTo(each.to());
-            if (last.size() == REMEMBERED) {
-                last.removeLast();
-            }
-            long leftNs = Objects.requireNonNullElse(sentNs.remove(each.message()), each.timeNs());
-            last.addFirst(new Came(each.from(), each.kind(), leftNs, each.timeNs()));
+            received(each);
         } else if (observation instanceof Observation.Lost lost) {
             sentNs.remove(lost.message());
         } else if (observation instanceof Observation.PeerDown down) {
             latest.remove(down.peer());
+            firsts.remove(down.peer());
         } else if (observation instanceof Observation.Published published) {
             published(published);
         } else if (observation instanceof Observation.Delivered delivered) {
             delivered(delivered, cameTo(delivered.peer()));
         }
+    }
+
+    private void received(Observation.Received each) {
+        long leftNs = Objects.requireNonNullElse(sentNs.remove(each.message()), each.timeNs());
+        String item = log.itemOf(each.message()).orElse("");
+        Came came = new Came(each.from(), each.kind(), leftNs, each.timeNs(), item);
+        Deque<Came> last = cameTo(each.to());
+        if (last.size() == REMEMBERED) {
+            last.removeLast();
+        }
+        last.addFirst(came);
+        Tree tree = trees.get(item);
+        if (!item.isEmpty() && (tree == null || !tree.hops.containsKey(each.to()))) {
+            LinkedHashMap<String, Came> its = firstsOf(each.to());
+            its.putIfAbsent(item, came);
+            if (its.size() > FIRSTS_MAX) {
+                its.pollFirstEntry();
+            }
+        }
+    }
+
+    private LinkedHashMap<String, Came> firstsOf(int peer) {
+        return firsts.computeIfAbsent(peer, to -> new LinkedHashMap<>());
     }
 
     private Deque<Came> cameTo(int peer) {
@@ -203,13 +225,10 @@ final class MessageTrees implements TraceSource {
         if (tree.hops.containsKey(peer) || (seen == null && peer < 0)) {
             return;
         }
-        Came came = seen != null ? seen : new Came(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs);
+        Came came = seen != null ? seen : new Came(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs, "");
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
-        if (came.kind.equals("PUBLISH")) {
-            // It has not brought the next item as well.
-            cameTo(peer).remove(came);
-        }
+        firstsOf(peer).remove(tree.published.item());
         tree.lastNs = Math.max(tree.lastNs, timeNs);
         if (came.from < 0) {
             Came relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
@@ -218,24 +237,21 @@ final class MessageTrees implements TraceSource {
     }
 
     /**
-     * What has brought a peer the item that it has at a time. On sockets copies come from all sides until the application is told, even
-     * from those who have it from this peer: there it is the first of the datagrams that have come lately. Otherwise it is the last message,
+     * What has brought a peer the item that it has at a time. Where no message is known to have had it: the last one that had no other,
      * from somebody who has the item where there is one.
      *
      * @param before the latest first
      */
-    private static @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
+    private @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
+        Came first = firstsOf(peer).get(tree.published.item());
+        if (first != null && first.timeNs <= timeNs && !hasItFrom(tree, first.from, peer)) {
+            return first;
+        }
         List<Came> possible = before.stream()
                 .filter(each -> each.timeNs <= timeNs && each.timeNs >= tree.published.timeNs())
+                .filter(each -> each.item.equals(tree.published.item()) || !trees.containsKey(each.item))
                 .filter(each -> !hasItFrom(tree, each.from, peer))
                 .toList();
-        if (!possible.isEmpty() && possible.getFirst().timeNs < timeNs) {
-            for (Came each : possible.reversed()) {
-                if (each.kind.equals("PUBLISH") && each.timeNs >= timeNs - TOLD_WITHIN_NS) {
-                    return each;
-                }
-            }
-        }
         Came other = null;
         for (Came each : possible) {
             if (each.from == tree.published.peer() || tree.hops.containsKey(each.from)) {

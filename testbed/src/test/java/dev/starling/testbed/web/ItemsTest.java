@@ -44,6 +44,19 @@ class ItemsTest {
     }
 
     @Test
+    void nobody_lacks_for_ever_what_has_been_forgotten() {
+        items.published(new Published(0, 0, "first", "hello"));
+        for (int item = 0; item < 2048; item++) {
+            items.published(new Published(MS, 0, "x" + item, "hello"));
+            for (int peer = 1; peer < 4; peer++) {
+                items.delivered(new Delivered(2 * MS, peer, "x" + item));
+            }
+        }
+        items.delivered(new Delivered(3 * MS, 1, "first"));
+        assertThat(items.missing()).isEmpty();
+    }
+
+    @Test
     void newcomers_are_counted_apart_and_the_dead_are_not_waited_for() {
         items.published(new Published(0, 0, "a", "hello"));
         items.joined(4);

@@ -17,6 +17,11 @@ final class MessageTreesTest {
     private long message;
 
     private void passes(int from, int to, long sentNs, long receivedNs) {
+        passes("x", from, to, sentNs, receivedNs);
+    }
+
+    private void passes(String item, int from, int to, long sentNs, long receivedNs) {
+        log.carries(message, item);
         log.saw(new Observation.Sent(sentNs, message, from, to, "PUBLISH", 10));
         log.saw(new Observation.Received(receivedNs, message++, from, to, "PUBLISH", 10));
     }
@@ -59,6 +64,68 @@ final class MessageTreesTest {
         passes(1, 2, 11, 20);
         log.saw(new Observation.Delivered(20, 2, "x"));
         assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
+    }
+
+    @Test
+    void a_spare_copy_of_one_message_is_not_the_way_of_the_next() {
+        log.saw(new Observation.Published(0, 0, "w", "before"));
+        passes("w", 0, 1, 1, 10);
+        passes("w", 0, 2, 1, 10);
+        log.saw(new Observation.Delivered(11, 1, "w"));
+        log.saw(new Observation.Delivered(11, 2, "w"));
+        log.saw(new Observation.Published(12, 3, "x", "hello"));
+        passes("w", 1, 2, 11, 13);
+        passes("x", 3, 2, 13, 20);
+        passes("w", 4, 2, 13, 21);
+        log.saw(new Observation.Delivered(22, 2, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p3", "", "p2", "p3"));
+        assertThat(new MessageTrees(log).spans("x").orElseThrow().getLast().name())
+                .isEqualTo("PUBLISH 3 → 2");
+    }
+
+    @Test
+    void two_that_are_given_before_they_are_written_down_have_each_their_own_way() {
+        passes("w", 0, 2, 1, 10);
+        passes("x", 1, 2, 1, 11);
+        log.saw(new Observation.Delivered(12, 2, "x"));
+        log.saw(new Observation.Delivered(12, 2, "w"));
+        log.saw(new Observation.Published(0, 0, "w", "before"));
+        log.saw(new Observation.Published(0, 1, "x", "hello"));
+        MessageTrees trees = new MessageTrees(log);
+        assertThat(trees.spans("w").orElseThrow().getLast().name()).isEqualTo("PUBLISH 0 → 2");
+        assertThat(trees.spans("x").orElseThrow().getLast().name()).isEqualTo("PUBLISH 1 → 2");
+    }
+
+    @Test
+    void one_in_fragments_is_from_whoever_sent_the_last() {
+        log.saw(new Observation.Published(0, 0, "x", "long"));
+        passes("fragment 1", 0, 1, 1, 10);
+        passes("fragment 2", 0, 1, 1, 11);
+        log.saw(new Observation.Delivered(11, 1, "x"));
+        passes("fragment 1", 0, 2, 1, 10);
+        passes("fragment 2", 1, 2, 12, 20);
+        log.saw(new Observation.Delivered(20, 2, "x"));
+        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
+    }
+
+    @Test
+    void a_job_says_which_item_each_of_its_messages_has_in_it() throws IOException {
+        try (Bed bed = Bed.simulated(4, 1)) {
+            ObservationLog seen = bed.live().log();
+            List<Observation> all = seen.since(0, Integer.MAX_VALUE).observations();
+            List<String> published = all.stream()
+                    .filter(Observation.Published.class::isInstance)
+                    .map(each -> ((Observation.Published) each).item())
+                    .toList();
+            assertThat(all.stream()
+                            .filter(each -> each instanceof Observation.Sent sent
+                                    && sent.kind().equals("PUBLISH"))
+                            .map(each -> seen.itemOf(((Observation.Sent) each).message())
+                                    .orElse("none"))
+                            .distinct())
+                    .isNotEmpty()
+                    .containsExactlyInAnyOrderElementsOf(published);
+        }
     }
 
     @Test

@@ -1,6 +1,6 @@
 // "Watch it spread": one published message on its way. Peers take the colour of their hop, the way stays as a tree, and the curve
 // beside it says how many have it.
-import { store, live, onChange, changed, millis } from './store.js';
+import { store, live, onChange, changed, millis, newest } from './store.js';
 import { get, look, post } from './api.js';
 import { colour } from './colours.js';
 import { landsAt } from './flights.js';
@@ -260,7 +260,7 @@ onChange(what => {
     return;
   }
   if (what.has('published') && $('watch').checked && !heldBack) {
-    choose([...store.items.keys()].at(-1));
+    choose(newest(store.items).id);
   }
   if (followed && what.has('past')) {
     draw();

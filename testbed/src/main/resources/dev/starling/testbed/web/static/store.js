@@ -203,11 +203,14 @@ function takeMissing(event, what) {
     live.missing.set(pairs[i], pairs[i + 1]);
   }
   const dead = event.dead ?? [];
-  if (dead.length !== live.dead.size) {
+  if (dead.length !== live.dead.size || dead.some(([number]) => !live.dead.has(number))) {
     what.add('nodes');
   }
   live.dead = new Map(dead);
 }
+
+/** The item that was published last; the map has them in the order in which they changed. */
+export const newest = items => [...items.values()].reduce((best, item) => best && best.publishedNs > item.publishedNs ? best : item, null);
 
 /** How a peer fares: the words of the legend. */
 export function health(peer) {

@@ -1,5 +1,5 @@
 // The time line under all views: drag back, play again at any speed, and see what was asked for when.
-import { store, live, onChange, seconds } from './store.js';
+import { store, live, newest, onChange, seconds } from './store.js';
 import { look, looked } from './api.js';
 import { prepare, known, travel, returnToNow } from './past.js';
 import { colour } from './colours.js';
@@ -86,7 +86,7 @@ export function play() {
   if (store.past) {
     begin();
   } else {
-    const item = live.items.get(store.message) ?? [...live.items.values()].reduce((best, each) => best && best.publishedNs > each.publishedNs ? best : each, null);
+    const item = live.items.get(store.message) ?? newest(live.items);
     item && item.publishedNs >= live.sinceNs ? again(item) : goTo(Math.max(live.sinceNs, live.timeNs - 10e9)).then(begin);
   }
 }
