@@ -4,6 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.peer.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,9 +18,16 @@ final class JobCounts {
     /** Older messages and round trips are in the sums only, so that a testbed can run for weeks. */
     private static final int KEPT_MAX = 10_000;
 
-    private final Map<Bytes, Integer> receivers = new LinkedHashMap<>() {
+    /** Who has a message, which may be before it is known whom it is for; and who of those has not. */
+    private static final class Receivers {
+        final BitSet have = new BitSet();
+        final BitSet waiting = new BitSet();
+        int of;
+    }
+
+    private final Map<Bytes, Receivers> receivers = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Bytes, Integer> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Bytes, Receivers> eldest) {
             return size() > KEPT_MAX;
         }
     };
@@ -28,7 +37,9 @@ final class JobCounts {
     private int delivered;
     private int pingsSent;
     private int published;
-    private int expected;
+    private long owed;
+    private boolean twice;
+    private final BitSet gone = new BitSet();
     private Optional<SnapshotResult> snapshot = Optional.empty();
     private boolean snapshotsHold = true;
     private final JobTraces traces;
@@ -58,30 +69,65 @@ final class JobCounts {
         return taken;
     }
 
-    synchronized void received(Bytes message) {
+    synchronized void received(Bytes message, int peer) {
         delivered++;
-        receivers.merge(message, 1, Integer::sum);
+        Receivers its = receivers.computeIfAbsent(message, any -> new Receivers());
+        twice |= its.have.get(peer);
+        its.have.set(peer);
+        if (its.waiting.get(peer)) {
+            its.waiting.clear(peer);
+            owed--;
+        }
     }
 
-    /** Waits until so many have received a message, or the time is over; how many have. */
-    int awaitReceivers(Bytes message, int wanted, World world, Duration patience, Progress progress) {
-        expect(wanted);
+    /** Nobody waits for him any more. */
+    synchronized void left(int peer) {
+        gone.set(peer);
+        for (Receivers its : receivers.values()) {
+            if (its.waiting.get(peer)) {
+                its.waiting.clear(peer);
+                its.of--;
+                owed--;
+            }
+        }
+    }
+
+    /** Whom a message is for that is published now. */
+    static BitSet others(int from, Collection<Integer> there) {
+        BitSet others = new BitSet();
+        there.forEach(others::set);
+        others.clear(from);
+        return others;
+    }
+
+    /** Waits until those of them who live have received a message, or the time is over. */
+    MainJob.Delivery awaitReceivers(Bytes message, BitSet others, World world, Duration patience, Progress progress) {
+        Receivers its = expect(message, others);
         Duration deadline = world.elapsed().plus(patience);
-        while (receivers(message) < wanted && world.elapsed().compareTo(deadline) < 0) {
-            progress.at("delivering", receivers(message), wanted);
+        while (true) {
+            MainJob.Delivery now = delivery(its);
+            progress.at("delivering", now.received(), now.of());
+            if (now.received() == now.of() || world.elapsed().compareTo(deadline) >= 0) {
+                return now;
+            }
             world.sleep(STEP);
         }
-        progress.at("delivering", receivers(message), wanted);
-        return receivers(message);
     }
 
-    private synchronized void expect(int wanted) {
+    private synchronized Receivers expect(Bytes message, BitSet others) {
         published++;
-        expected += wanted;
+        Receivers its = receivers.computeIfAbsent(message, any -> new Receivers());
+        its.waiting.or(others);
+        its.waiting.andNot(its.have);
+        int had = others.cardinality() - its.waiting.cardinality();
+        its.waiting.andNot(gone);
+        its.of = had + its.waiting.cardinality();
+        owed += its.waiting.cardinality();
+        return its;
     }
 
-    private synchronized int receivers(Bytes message) {
-        return receivers.getOrDefault(message, 0);
+    private synchronized MainJob.Delivery delivery(Receivers its) {
+        return new MainJob.Delivery(its.of - its.waiting.cardinality(), its.of);
     }
 
     synchronized MainJob.Summary summary(
@@ -98,7 +144,7 @@ final class JobCounts {
                 delivered,
                 snapshot,
                 traces.store().statistics(),
-                snapshotsHold && linksMissing == 0 && pingsSent == pongs && delivered == expected && published > 0,
+                snapshotsHold && linksMissing == 0 && pingsSent == pongs && owed == 0 && !twice && published > 0,
                 linksMissing);
     }
 

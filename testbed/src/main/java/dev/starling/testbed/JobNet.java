@@ -32,6 +32,9 @@ final class JobNet {
     private final Flights flights;
     private final Cuts cuts = new Cuts();
     private final Map<Endpoint, Integer> byEndpoint = new ConcurrentHashMap<>();
+    /** Where those were who have been killed: others go on writing to them. */
+    private final Map<Endpoint, Integer> dead = new ConcurrentHashMap<>();
+
     private final Map<PeerId, Integer> byPeerId = new ConcurrentHashMap<>();
     private final Map<Bytes, Integer> byId = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> bySite = new HashMap<>();
@@ -51,7 +54,7 @@ final class JobNet {
 
     private void lost(long nowNs, int fromSite, Endpoint to, byte[] data, Drop reason) {
         Integer from = bySite.get(fromSite);
-        Integer other = byEndpoint.get(to);
+        Integer other = byEndpoint.getOrDefault(to, dead.get(to));
         if (from != null && other != null) {
             flights.lost(nowNs, from, other, data, words(reason));
         }
@@ -102,6 +105,11 @@ final class JobNet {
     }
 
     void left(int number) {
+        byEndpoint.forEach((endpoint, each) -> {
+            if (each == number && watch.on()) {
+                dead.put(endpoint, number);
+            }
+        });
         byEndpoint.values().removeIf(each -> each == number);
         byPeerId.values().removeIf(each -> each == number);
         byId.values().removeIf(each -> each == number);
@@ -132,6 +140,7 @@ final class JobNet {
             public boolean sends(long nowNs, Endpoint to, byte[] data) {
                 Integer other = byEndpoint.get(to);
                 if (other == null) {
+                    toNobody(nowNs, number, to, data);
                     return true;
                 }
                 if (cuts.apart(number, other)) {
@@ -163,6 +172,13 @@ final class JobNet {
                 return true;
             }
         };
+    }
+
+    private void toNobody(long nowNs, int from, Endpoint to, byte[] data) {
+        Integer was = dead.get(to);
+        if (was != null && !cuts.apart(from, was)) {
+            flights.stopped(nowNs, from, was, kind(SrpCodec.decode(data)), data.length, words(Drop.NO_SOCKET));
+        }
     }
 
     private void sent(long nowNs, int from, int to, byte[] data) {

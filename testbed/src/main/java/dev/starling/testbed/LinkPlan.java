@@ -24,6 +24,10 @@ final class LinkPlan {
         neighbours.forEach(neighbour -> wanted.add(Topology.Edge.of(peer, neighbour)));
     }
 
+    List<Topology.Edge> all() {
+        return List.copyOf(wanted);
+    }
+
     boolean wants(Topology.Edge edge) {
         return wanted.contains(edge);
     }

@@ -158,6 +158,15 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
     /** Publishes from a peer; returns how many of the others have received it within the patience. */
     int publish(int from, String text);
 
+    /** @param of those who were there when it was published, but for who was killed before he had it */
+    record Delivery(int received, int of) {}
+
+    /** As {@link #publish}, and says whom it was for. */
+    default Delivery deliver(int from, String text) {
+        int others = numbers().size() - 1;
+        return new Delivery(publish(from, text), others);
+    }
+
     /**
      * Takes a snapshot of all peers that this one reaches, while they go on; empty where the transport has none.
      *

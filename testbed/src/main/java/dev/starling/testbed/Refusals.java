@@ -15,7 +15,7 @@ final class Refusals {
     /** Why a network of this size takes no snapshots. */
     static String noSnapshot(MainJob.Settings settings, int channelsMax) {
         return settings.banks()
-                ? "snapshots are taken of networks that begin with at most " + channelsMax / 2
+                ? "snapshots are taken of networks that have never had more than " + channelsMax / 2
                         + " links; take fewer peers, or a topology like random:3"
                 : "no snapshots in this run: its peers have nothing to pay each other with";
     }

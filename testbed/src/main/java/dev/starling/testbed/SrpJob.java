@@ -13,6 +13,7 @@ import dev.starling.testbed.observe.Watch;
 import dev.starling.trace.TraceStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +71,16 @@ public final class SrpJob implements MainJob {
             other.channels.end(bank.name());
         }
 
+        /** Closes them, and makes up for what they had under way. */
+        void part(Member other) {
+            closeChannels(other);
+            BankPeer.settle(bank, other.bank);
+        }
+
         /** Opens them again where one end has given them up, as after a cut or when the machine was busy for long. */
         void reopen(Member other) {
             if (snapshots && (!channels.isOpen(other.bank.name()) || !other.channels.isOpen(bank.name()))) {
-                closeChannels(other);
-                BankPeer.settle(bank, other.bank);
+                part(other);
                 open(other);
             }
         }
@@ -95,7 +101,7 @@ public final class SrpJob implements MainJob {
     private final JobCounts counts;
     private final LinkPlan plan = new LinkPlan();
     private final AtomicLong openings = new AtomicLong();
-    private boolean snapshots;
+    private volatile boolean snapshots;
     private final AtomicInteger nextNumber = new AtomicInteger();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
@@ -161,7 +167,7 @@ public final class SrpJob implements MainJob {
         Cluster cluster = peer.cluster("testbed");
         Member member = new Member(number, peer, cluster, new Pinger(world, peer, cluster, Optional.of(traces)));
         cluster.subscribe(message -> {
-            counts.received(message.packetId());
+            counts.received(message.packetId(), number);
             member.received.incrementAndGet();
             net.delivered(number, JobNet.item(message.packetId()));
         });
@@ -264,12 +270,18 @@ public final class SrpJob implements MainJob {
 
     @Override
     public int publish(int from, String text) {
+        return deliver(from, text).received();
+    }
+
+    @Override
+    public Delivery deliver(int from, String text) {
         Member source = member(from);
+        BitSet others = JobCounts.others(from, members.keySet());
         long begunNs = net.nowNs();
         Publication publication = source.cluster.publish(text);
         Bytes id = publication.stored().await(settings.patience()).orElseThrow();
         net.published(from, JobNet.item(id), text, begunNs);
-        return counts.awaitReceivers(id, members.size() - 1, world, settings.patience(), progress);
+        return counts.awaitReceivers(id, others, world, settings.patience(), progress);
     }
 
     @Override
@@ -309,6 +321,7 @@ public final class SrpJob implements MainJob {
         Member member = member(number);
         members.remove(number);
         plan.left(number);
+        counts.left(number);
         member.bank.close();
         member.pinger.close();
         member.peer.close();
@@ -343,8 +356,10 @@ public final class SrpJob implements MainJob {
         Member first = member(one);
         Member second = member(other);
         net.cuts().heal(one, other);
-        introduce(first, second);
-        first.reopen(second);
+        if (plan.wants(Topology.Edge.of(one, other))) {
+            introduce(first, second);
+            first.reopen(second);
+        }
     }
 
     private static void introduce(Member one, Member other) {
@@ -401,21 +416,31 @@ public final class SrpJob implements MainJob {
         return wanted;
     }
 
-    /** Who is linked already stays so only where the new shape wants it: other pairs are cut, and what is missing is begun. */
+    /** Who is linked already stays so only where the new shape wants it: other pairs are parted, and what is missing is begun. */
     @Override
     public void shape(Topology topology) {
         Set<Topology.Edge> wanted = wanted(topology);
+        Set<Topology.Edge> present = new TreeSet<>(links());
+        Set<Topology.Edge> before = new TreeSet<>(present);
+        before.addAll(plan.all());
         plan.become(wanted);
-        net.cuts().forgetTopology();
-        for (Topology.Edge edge : links()) {
-            if (!wanted.remove(edge)) {
-                net.cuts().keepApart(edge.low(), edge.high());
+        net.cuts().reshape(before.stream().map(SrpJob::pair), wanted.stream().map(SrpJob::pair));
+        snapshots &= 2 * wanted.size() <= CHANNELS_MAX;
+        for (Topology.Edge edge : before) {
+            if (!snapshots || !wanted.contains(edge)) {
+                member(edge.low()).part(member(edge.high()));
             }
         }
         for (Topology.Edge edge : wanted) {
-            net.cuts().heal(edge.low(), edge.high());
-            introduce(member(edge.low()), member(edge.high()));
+            if (!present.contains(edge)) {
+                introduce(member(edge.low()), member(edge.high()));
+            }
         }
+        plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
+    }
+
+    private static List<Integer> pair(Topology.Edge edge) {
+        return List.of(edge.low(), edge.high());
     }
 
     @Override

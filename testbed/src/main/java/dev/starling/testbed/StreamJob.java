@@ -16,6 +16,7 @@ import dev.starling.testbed.observe.Watch;
 import dev.starling.trace.TraceStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public final class StreamJob implements MainJob {
             net.hears(number, stream.connection().remote(), message);
             if (seen.add(Bytes.wrap(message))) {
                 received.incrementAndGet();
-                counts.received(Bytes.wrap(message));
+                counts.received(Bytes.wrap(message), number);
                 net.delivered(number, item(message));
                 traced(
                         "hop",
@@ -406,12 +407,18 @@ public final class StreamJob implements MainJob {
 
     @Override
     public int publish(int from, String text) {
+        return deliver(from, text).received();
+    }
+
+    @Override
+    public Delivery deliver(int from, String text) {
         Member source = member(from);
+        BitSet others = JobCounts.others(from, members.keySet());
         // The same text twice is two messages.
         byte[] message =
                 Bytes.utf8(publishedSoFar.incrementAndGet() + " " + text).toArray();
         world.spawn("publish from " + from, () -> source.publish(message));
-        return counts.awaitReceivers(Bytes.wrap(message), members.size() - 1, world, settings.patience(), progress);
+        return counts.awaitReceivers(Bytes.wrap(message), others, world, settings.patience(), progress);
     }
 
     @Override
@@ -439,6 +446,7 @@ public final class StreamJob implements MainJob {
         Member member = member(number);
         members.remove(number);
         plan.left(number);
+        counts.left(number);
         member.bank.close();
         member.peer.close();
         net.left(number);
@@ -462,7 +470,9 @@ public final class StreamJob implements MainJob {
         Member first = member(one);
         Member second = member(other);
         net.cuts().heal(one, other);
-        link(first, second);
+        if (plan.wants(Topology.Edge.of(one, other))) {
+            link(first, second);
+        }
     }
 
     @Override
@@ -495,8 +505,7 @@ public final class StreamJob implements MainJob {
                 hangUp(member(edge.low()), member(edge.high()));
             }
         }
-        // What the shape wants is no longer cut, whoever cut it.
-        wanted.forEach(edge -> net.cuts().heal(edge.low(), edge.high()));
+        net.cuts().healLinks();
         link(plan.missing(links(), net.cuts()));
     }
 

@@ -116,14 +116,11 @@ final class Obeying {
     }
 
     private ControlAnswer publish(int from, String text) {
-        int received = job.publish(from, text);
+        MainJob.Delivery delivery = job.deliver(from, text);
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("from", from);
-        fields.put("received", received);
-        return answer(
-                "published",
-                fields,
-                "received by " + received + " of " + (job.numbers().size() - 1));
+        fields.put("received", delivery.received());
+        return answer("published", fields, "received by " + delivery.received() + " of " + delivery.of());
     }
 
     private ControlAnswer snapshot(int initiator) {

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Which peers may talk to each other. Safe for several threads: a change replaces all that was known. */
 public final class Cuts {
@@ -65,16 +66,18 @@ public final class Cuts {
         return state.apart.contains(Pair.of(one, other));
     }
 
-    /** Two peers whom the topology does not link may not talk from now on; no cut that anybody would heal. */
-    public synchronized void keepApart(int one, int other) {
+    /**
+     * There is another topology: no single link is cut any more, and who was linked and is not now may not talk, which is no cut that
+     * anybody would heal.
+     *
+     * @param parted pairs that were linked; those whom earlier topologies have parted stay so
+     * @param linked pairs that are to be linked
+     */
+    public synchronized void reshape(Stream<List<Integer>> parted, Stream<List<Integer>> linked) {
         Set<Pair> apart = new HashSet<>(state.apart);
-        apart.add(Pair.of(one, other));
-        state = new State(state.pairs, state.parts, apart);
-    }
-
-    /** There is another topology: nobody is kept apart. */
-    public synchronized void forgetTopology() {
-        state = new State(state.pairs, state.parts, Set.of());
+        parted.forEach(two -> apart.add(Pair.of(two.getFirst(), two.getLast())));
+        linked.forEach(two -> apart.remove(Pair.of(two.getFirst(), two.getLast())));
+        state = new State(Set.of(), state.parts, apart);
     }
 
     /** These two may not talk any more. */
@@ -84,13 +87,11 @@ public final class Cuts {
         become(pairs, state.parts);
     }
 
-    /** These two may talk again, as far as no partition lies between them. */
+    /** These two may talk again, as far as neither a partition nor the topology parts them. */
     public synchronized void heal(int one, int other) {
         Set<Pair> pairs = new HashSet<>(state.pairs);
         pairs.remove(Pair.of(one, other));
-        Set<Pair> apart = new HashSet<>(state.apart);
-        apart.remove(Pair.of(one, other));
-        state = new State(pairs, state.parts, apart);
+        become(pairs, state.parts);
     }
 
     /** Only peers of the same list may talk; all others, and the seeds, form one more. Replaces an earlier partition. */

@@ -1,0 +1,130 @@
+package dev.starling.testbed.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.Progress;
+import dev.starling.testbed.SnapshotResult;
+import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Topologies that follow each other, and peers that come and go while something is under way. */
+class ChangingNetworkTest {
+    private static final int PEERS = 10;
+
+    private final ObservationLog log = new ObservationLog(200_000);
+    private final SimulatedWorld world = SimulatedWorld.seeded(3);
+    private MainJob job;
+    private LiveTestbed testbed;
+
+    private void begin(MainJob.Transport transport, String topology, boolean banks) {
+        job = MainJob.of(
+                world,
+                new MainJob.Settings(
+                        transport, PEERS, Topology.parse(topology), "0.0.0.0", 3, Duration.ofSeconds(30), banks),
+                Progress.NONE,
+                log);
+        assertThat(job.start()).isTrue();
+        testbed = new LiveTestbed(world, job, log, 1, (at, control) -> {});
+    }
+
+    @AfterEach
+    void end() {
+        job.close();
+        world.close();
+    }
+
+    private ControlAnswer obey(String line) {
+        ControlAnswer answer = testbed.obey(ControlText.parse(line));
+        assertThat(answer.ok()).as(answer.text()).isTrue();
+        return answer;
+    }
+
+    private void linksAreThoseOf(String topology) {
+        assertThat(job.links()).isEqualTo(Topology.parse(topology).edges(PEERS, new SplittableRandom(1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UDP", "TCP"})
+    void a_second_topology_does_not_bring_back_the_links_of_the_first(MainJob.Transport transport) {
+        begin(transport, "random:4", /* banks= */ false);
+        obey("topology ring");
+        testbed.idle(Duration.ofMinutes(1));
+        obey("topology line");
+        testbed.idle(Duration.ofMinutes(1));
+        linksAreThoseOf("line");
+        obey("topology full");
+        testbed.idle(Duration.ofSeconds(10));
+        linksAreThoseOf("full");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UDP", "TCP"})
+    void healing_makes_no_link_that_the_topology_has_not(MainJob.Transport transport) {
+        begin(transport, "ring", /* banks= */ false);
+        obey("heal 0 5");
+        obey("cut 1 2");
+        testbed.idle(Duration.ofMinutes(1));
+        obey("heal 1 2");
+        testbed.idle(Duration.ofSeconds(10));
+        linksAreThoseOf("ring");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UDP", "TCP"})
+    void a_snapshot_after_another_topology_has_everybody_and_every_token(MainJob.Transport transport) {
+        begin(transport, "random:3", /* banks= */ true);
+        testbed.idle(Duration.ofSeconds(2));
+        obey("topology ring");
+        testbed.idle(Duration.ofSeconds(2));
+        obey("snapshot 0");
+        SnapshotResult taken = job.summary().snapshot().orElseThrow();
+        assertThat(taken.report().processes()).hasSize(PEERS);
+        assertThat(taken.conserved()).isTrue();
+        assertThat(taken.consistent()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UDP", "TCP"})
+    void a_message_is_for_those_who_were_there_and_live(MainJob.Transport transport) {
+        begin(transport, "full", /* banks= */ false);
+        obey("partition 9 | 0-8");
+        Duration began = world.elapsed();
+        CompletableFuture<ControlAnswer> published = testbed.begin(ControlText.parse("publish 0 hello"));
+        testbed.idle(Duration.ofSeconds(2));
+        obey("kill 8");
+        assertThat(published).isNotDone();
+        obey("kill 9");
+        obey("heal");
+        obey("add");
+        testbed.idle(Duration.ofSeconds(1));
+        assertThat(published.getNow(LiveTestbed.UNANSWERED).text()).isEqualTo("received by 8 of 8");
+        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(20));
+        testbed.idle(Duration.ofSeconds(30));
+        assertThat(job.summary().ok()).isTrue();
+    }
+
+    @Test
+    void what_is_sent_to_the_dead_is_seen_to_be_lost() {
+        begin(MainJob.Transport.UDP, "full", /* banks= */ false);
+        obey("kill 4");
+        testbed.idle(Duration.ofSeconds(30));
+        assertThat(log.since(0, Integer.MAX_VALUE).observations())
+                .filteredOn(Observation.Lost.class::isInstance)
+                .map(Observation.Lost.class::cast)
+                .isNotEmpty()
+                .allSatisfy(lost -> {
+                    assertThat(lost.to()).isEqualTo(4);
+                    assertThat(lost.reason()).isEqualTo("nobody there any more");
+                });
+    }
+}
