@@ -44,6 +44,10 @@ final class OverlayTurn {
                 live.run(
                         job,
                         round -> scenario.lesson() ? List.of() : lines(scenario, round),
+                        (line, why) -> {
+                            console.note(line + " was not done: " + why.getMessage());
+                            stage.refused(line, String.valueOf(why.getMessage()));
+                        },
                         () -> typed.isOver() || page.wantsNext());
             }
         }

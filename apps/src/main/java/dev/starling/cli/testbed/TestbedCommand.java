@@ -330,6 +330,10 @@ public final class TestbedCommand extends CliCommand {
             int exitCode = ExitCode.DONE;
             for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
                 exitCode = run(console, next.get(), stop, progress, page, typed);
+                if (record != null && page.wantsNext()) {
+                    console.note(record + " has the run until here; those that the page begins are given by its Share");
+                    record = null;
+                }
                 for (Optional<OverlayScenario> overlay = page.nextOverlay();
                         overlay.isPresent();
                         overlay = page.nextOverlay()) {
@@ -371,7 +375,7 @@ public final class TestbedCommand extends CliCommand {
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
             page.show(testbed, file, traces);
-            int received = file.controls().isEmpty() && page.scenario().isEmpty() ? firstRound(testbed) : 0;
+            int received = page.isFresh() ? firstRound(testbed) : 0;
             progress.clear();
             tell(console, job, received);
             MainJob.Summary summary = job.summary();
@@ -380,11 +384,13 @@ public final class TestbedCommand extends CliCommand {
                 summary(console, summary);
             }
             if (!once) {
-                testbed.script(page.script(file, world.elapsed()));
-                if (!file.traceHash().isEmpty()) {
-                    testbed.expect(file.lasted(), file.traceHash());
+                page.direct(testbed, file, world, job, started);
+                try {
+                    typed.run(testbed, page::wantsNext);
+                } catch (Stop.Stopped byHand) {
+                    recording.line(Recording.end(world));
+                    throw byHand;
                 }
-                typed.run(testbed, page::wantsNext);
             }
             recording.line(Recording.end(world));
             List<String> losses = traces.finish();

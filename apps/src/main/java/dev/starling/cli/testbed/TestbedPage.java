@@ -1,8 +1,11 @@
 package dev.starling.cli.testbed;
 
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
+import dev.starling.testbed.MainJob;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.LiveTestbed;
@@ -14,6 +17,8 @@ import dev.starling.testbed.scenario.Recording;
 import dev.starling.testbed.scenario.Scenario;
 import dev.starling.testbed.scenario.ScenarioFile;
 import dev.starling.testbed.scenario.ScenarioLibrary;
+import dev.starling.testbed.scenario.ScenarioPlay;
+import dev.starling.testbed.scenario.ScenarioRun;
 import dev.starling.testbed.scenario.ScenarioWatch;
 import dev.starling.testbed.web.JobSnapshots;
 import dev.starling.testbed.web.JobSpans;
@@ -29,10 +34,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The page of a testbed over several runs, one after the other: what was asked for, and what is to run next. */
 final class TestbedPage implements AutoCloseable, Runs {
+    private static final long ASK_SECONDS_MAX = 2;
+
     private final Console console;
     private final boolean wanted;
     private final int port;
@@ -46,6 +54,10 @@ final class TestbedPage implements AutoCloseable, Runs {
     private @Nullable Scenario scenario;
     private @Nullable ScenarioWatch watch;
     private @Nullable LiveTestbed shown;
+    private @Nullable ScenarioPlay play;
+    private boolean nextIsReplay;
+    private boolean replayed;
+    private boolean overflown;
 
     private TestbedPage(Console console, boolean wanted, int port) {
         this.console = console;
@@ -66,25 +78,35 @@ final class TestbedPage implements AutoCloseable, Runs {
     synchronized void watch(ObservationLog log) {
         scenario = nextScenario;
         nextScenario = null;
+        replayed = nextIsReplay;
+        nextIsReplay = false;
+        shown = null;
+        play = null;
         watch = scenario == null ? null : new ScenarioWatch(scenario, log);
     }
 
-    /** What is to happen at which times of the world, now that its peers are linked. */
-    synchronized List<Moment> script(Recording file, Duration now) {
-        if (scenario == null) {
-            return file.controls();
+    /** Sets going what is to happen by itself, now that the peers are linked. */
+    synchronized void direct(LiveTestbed testbed, Recording file, World world, MainJob job, boolean started) {
+        if (scenario == null || watch == null) {
+            testbed.script(file.controls());
+            if (!file.traceHash().isEmpty()) {
+                testbed.expect(file.lasted(), file.traceHash());
+            }
+        } else if (!scenario.lesson()) {
+            play = ScenarioPlay.begin(scenario, world, job, started, testbed, watch);
         }
-        return scenario.lesson()
-                ? List.of()
-                : scenario.events().stream()
-                        .map(event -> new Moment(now.plus(event.at()), event.control()))
-                        .toList();
+    }
+
+    /** Whether nothing says what is to happen in this run: neither a recording nor a scenario. */
+    synchronized boolean isFresh() {
+        return scenario == null && !replayed;
     }
 
     /** A run begins; what is asked for from now on belongs to it. */
     synchronized void begins(Recording file) {
         current = file;
         controls.clear();
+        overflown = false;
     }
 
     /** Shows a testbed that is up, begun as the file says. */
@@ -149,6 +171,9 @@ final class TestbedPage implements AutoCloseable, Runs {
     synchronized void record(Duration time, Control control) {
         if (controls.size() < RunPlan.CONTROLS_MAX) {
             controls.add(new Moment(time, control));
+        } else if (!overflown) {
+            overflown = true;
+            console.note("the page shares the first " + RunPlan.CONTROLS_MAX + " controls of a run; --record has all");
         }
     }
 
@@ -177,11 +202,31 @@ final class TestbedPage implements AutoCloseable, Runs {
     @Override
     public synchronized Optional<String> replay(String file) {
         try {
-            next = Recording.parse(Recording.whole(file.lines().toList()));
+            want(Recording.parse(Recording.whole(file.lines().toList())));
+            nextIsReplay = true;
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | CommandFailed e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** What cannot run is refused here, before it ends the present run. */
+    private void want(Recording file) {
+        file.settings();
+        if (file.simulated()) {
+            file.transport().simulated();
+            ScenarioRun.world(file.seed(), file.links()).close();
+        } else if (file.peers() > TestbedCommand.PEERS_MAX) {
+            throw new IllegalArgumentException(
+                    "a run on sockets has at most " + TestbedCommand.PEERS_MAX + " peers, not " + file.peers());
+        } else {
+            OpenFiles.require(
+                    TestbedCommand.sockets(file.transport(), file.peers(), file.topology()),
+                    "a testbed of " + file.peers() + " peers");
+        }
+        next = file;
+        nextScenario = null;
+        nextIsReplay = false;
     }
 
     @Override
@@ -201,8 +246,7 @@ final class TestbedPage implements AutoCloseable, Runs {
                 nextOverlay = overlay;
             } else {
                 Scenario wantedScenario = ScenarioFile.parse(text);
-                wantedScenario.transport().simulated();
-                next = Recording.beginning(wantedScenario);
+                want(Recording.beginning(wantedScenario));
                 nextScenario = wantedScenario;
             }
             return Optional.empty();
@@ -224,16 +268,39 @@ final class TestbedPage implements AutoCloseable, Runs {
             asked = watch;
             testbed = shown;
         }
+        Optional<Map<String, Verdict>> last = play().flatMap(ScenarioPlay::verdicts);
+        if (last.isPresent()) {
+            return last.get();
+        }
         if (asked == null || testbed == null) {
             return Map.of();
         }
         Duration now = Duration.ofNanos(testbed.overview().timeNs());
-        return testbed.ask(job -> asked.verdicts(now, job)).join();
+        // A run that is ending answers no more.
+        return testbed.ask(job -> asked.verdicts(now, job))
+                .completeOnTimeout(Map.of(), ASK_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private synchronized Optional<ScenarioPlay> play() {
+        return Optional.ofNullable(play);
+    }
+
+    @Override
+    public boolean isOver() {
+        return play().flatMap(ScenarioPlay::verdicts).isPresent();
+    }
+
+    @Override
+    public String caption() {
+        return play().map(ScenarioPlay::caption).orElse("");
     }
 
     @Override
     public synchronized Optional<String> again(long seed) {
         next = Objects.requireNonNull(current, "asked before a run was shown").from(seed);
+        nextScenario = null;
+        nextIsReplay = false;
         return Optional.empty();
     }
 

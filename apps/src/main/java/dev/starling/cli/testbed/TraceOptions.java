@@ -1,5 +1,8 @@
 package dev.starling.cli.testbed;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Problems;
@@ -50,6 +53,9 @@ final class TraceOptions {
             description = "How many of the traces are recorded, 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
+    /** Further runs, which a page begins, add to the file. */
+    private boolean begun;
+
     TraceOptions() {}
 
     /**
@@ -61,7 +67,9 @@ final class TraceOptions {
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
             try {
-                sinks.add(new JsonLinesExporter(Files.newBufferedWriter(file)));
+                sinks.add(new JsonLinesExporter(
+                        begun ? Files.newBufferedWriter(file, CREATE, APPEND) : Files.newBufferedWriter(file)));
+                begun = true;
             } catch (IOException e) {
                 throw new CommandFailed("cannot write " + file + ": " + Problems.text(e));
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -112,6 +113,18 @@ class ScenarioCommandsTest {
         Result changed = new Cli().call("testbed", "replay", file.toString());
         assertThat(changed.exitCode()).isEqualTo(1);
         assertThat(changed.out()).contains("not the same");
+    }
+
+    @Test
+    void a_recording_that_is_ended_by_ctrl_c_has_its_end() throws Exception {
+        Path file = folder.resolve("run.jsonl");
+        Running up = new Cli()
+                .reads("cut 0 1\n")
+                .start("testbed", "--simulated", "--no-page", "--peers", "3", "--record", file.toString());
+        up.until("nothing passes between 0 and 1");
+        assertThat(up.stop().exitCode()).isEqualTo(130);
+        Result again = new Cli().call("testbed", "replay", file.toString(), "--json");
+        assertThat(again.lines().getLast()).as(again.err()).contains("\"exact\":true");
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.starling.cli.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files that the page is asked to play. */
 class TestbedPageTest {
@@ -15,6 +17,20 @@ class TestbedPageTest {
         assertThat(page.wantsNext()).isFalse();
         assertThat(page.playFile("name: few\noverlay: napster\npeers: 5\n")).isEmpty();
         assertThat(page.wantsNext()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    "world":"simulated","transport":"udp","peers":4,"nat":"srp30" | srp30
+                    "world":"simulated","transport":"udp","peers":4,"loss":7      | 7
+                    "world":"simulated","transport":"quic","peers":4              | has no QUIC
+                    "world":"real","transport":"udp","peers":9000                 | not 9000
+                    """)
+    void so_is_a_recording_that_cannot_run(String head, String why) {
+        assertThat(page.replay("{\"starling\":\"recording\",\"version\":1,\"topology\":\"ring\"," + head + "}")
+                        .orElseThrow())
+                .contains(why);
+        assertThat(page.wantsNext()).isFalse();
     }
 
     @Test

@@ -216,6 +216,30 @@ final class ControlsTest {
     }
 
     @Test
+    void many_commands_that_wait_hold_up_no_other_and_each_stands_in_the_log() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(8, "ring", 4)) {
+            Page page = open(chromium, testbed);
+            page.click("#pause");
+            comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
+            for (int i = 0; i < 8; i++) {
+                press(page, "ping");
+            }
+            page.waitForFunction("() => document.querySelectorAll('#log .under-way').length === 8");
+            page.click("#tab-spacetime");
+            page.click("#step");
+            logs(page, "stepped 50 ms");
+            page.click("#step");
+            page.waitForFunction("""
+                    () => document.getElementById('log').textContent.split('stepped').length === 3
+                      && starling.spacetime().to === starling.store.timeNs""");
+            page.click("#pause");
+            page.waitForFunction("() => !document.querySelector('#log .under-way')");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void another_seed_and_a_shared_run() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(6, "ring", 5)) {
@@ -349,7 +373,13 @@ final class ControlsTest {
             }
             page.keyboard().press("?");
             assertThat(page.isVisible("#dialog-help[open]")).isTrue();
+            page.keyboard().press("2");
+            assertThat(page.isVisible("#spacetime")).as("keys behind a dialog").isFalse();
             page.keyboard().press("Escape");
+            page.focus("#show-seeds");
+            page.keyboard().press("f");
+            page.click("#leave-hall");
+            assertThat(page.isVisible("aside")).isTrue();
             page.focus("#net-moving");
             page.keyboard().press("ArrowRight");
             page.waitForSelector("#peer:has-text('Peer 1')");

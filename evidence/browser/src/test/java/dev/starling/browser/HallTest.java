@@ -8,6 +8,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a teacher takes along: pictures, a run as one file, two runs side by side. */
@@ -105,6 +106,11 @@ final class HallTest {
             page.waitForURL("**/compare.html");
             Chromium.sees(page, "#numbers", "15 of 15");
             assertThat(page.textContent("#left-which")).contains("a flood", "a tree");
+            List<Integer> copies = page.locator("#numbers tr:has-text('copies') .n").allTextContents().stream()
+                    .map(Integer::valueOf)
+                    .toList();
+            assertThat(copies.getFirst()).isGreaterThan(copies.getLast());
+            assertThat(copies.getLast()).isGreaterThanOrEqualTo(15);
             Chromium.screenshot(page, "compare-tree");
             assertThat(Axe.findings(page, "compare")).isEmpty();
             assertThat(chromium.complaints()).isEmpty();

@@ -127,6 +127,12 @@ final class TimeLineTest {
                 other.click("#tl-now");
                 assertThat(other.evaluate("() => location.hash").toString()).doesNotContain("time=");
             }
+            other.click("#tab-traces");
+            Chromium.sees(other, "#tr-detail", "spans on");
+            travel(other, 0);
+            Chromium.sees(other, "#tr-detail", "At this time it had not begun");
+            assertThat(other.locator("#tr-list button").count()).isZero();
+            other.click("#tl-now");
             other.fill("#a", "9");
             assertThat(other.evaluate("() => location.hash").toString()).contains("peer=9");
             assertThat(chromium.complaints()).isEmpty();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ public final class LiveTestbed {
     private final BlockingQueue<Runnable> questions = new LinkedBlockingQueue<>(CONTROLS_MAX);
     private final BiConsumer<Duration, Control> recorder;
     private Runnable alive = () -> {};
+    private Supplier<Optional<Duration>> director = Optional::empty;
     private boolean watched;
     private final ArrayDeque<Moment> script = new ArrayDeque<>();
     private Duration endOfScript = Duration.ZERO;
@@ -243,7 +246,7 @@ public final class LiveTestbed {
             } else if (current == null && underWay.get() == 0 && mendAtNs - System.nanoTime() < 0) {
                 mend();
             }
-            pace.passUntil(scripted());
+            pace.passUntil(director.get().orElseGet(this::scripted));
             repaint(false);
         }
         waiting.forEach(asked -> asked.answer.complete(UNANSWERED));
@@ -290,6 +293,15 @@ public final class LiveTestbed {
     /** Will begin these at their times; before {@link #run}. */
     public void script(List<Moment> controls) {
         script.addAll(controls);
+    }
+
+    /**
+     * In place of a script; before {@link #run}.
+     *
+     * @param next asked by the driving thread before time passes: may {@link #begin} controls, and says until when it may pass at most
+     */
+    public void directedBy(Supplier<Optional<Duration>> next) {
+        director = next;
     }
 
     /** A replay is over at this time of the world, and says then whether all that happened has the recorded hash; before {@link #run}. */

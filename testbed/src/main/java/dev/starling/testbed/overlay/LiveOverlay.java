@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
@@ -55,9 +56,28 @@ public final class LiveOverlay {
      * @param events what happens by itself before a round, by its number from 1 on, as lines
      */
     public void run(OverlayJob job, IntFunction<? extends Iterable<String>> events, BooleanSupplier stopped) {
+        run(
+                job,
+                events,
+                (line, why) -> {
+                    throw why;
+                },
+                stopped);
+    }
+
+    /** The same, and goes on after an event that cannot be done, as when whoever watches has killed its peer before. */
+    public void run(
+            OverlayJob job,
+            IntFunction<? extends Iterable<String>> events,
+            BiConsumer<String, IllegalArgumentException> refused,
+            BooleanSupplier stopped) {
         for (int round = 1; !stopped.getAsBoolean(); round++) {
             for (String line : events.apply(round)) {
-                job.obey(OverlayControl.parse(line));
+                try {
+                    job.obey(OverlayControl.parse(line));
+                } catch (IllegalArgumentException e) {
+                    refused.accept(line, e);
+                }
             }
             for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
                 try {

@@ -118,7 +118,14 @@ public final class OverlayChecks {
 
     /** Rounds after the last event until all that can be reached is. */
     private static Verdict healed(int most, OverlayScenario scenario, List<OverlayRound> rounds) {
-        int from = scenario.events().isEmpty() ? 0 : scenario.events().getLast().round() - 1;
+        // In a lesson the reader says when things happen, not the file.
+        int from = rounds.size() - 1;
+        while (from > 0 && rounds.get(from).event().isEmpty()) {
+            from--;
+        }
+        if (!scenario.events().isEmpty() && rounds.get(from).event().isEmpty()) {
+            return new Verdict(false, "nothing has happened yet");
+        }
         int healed = from;
         while (healed < rounds.size() && !rounds.get(healed).isWhole()) {
             healed++;

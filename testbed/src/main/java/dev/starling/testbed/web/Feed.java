@@ -95,6 +95,7 @@ final class Feed implements AutoCloseable {
         // Changes are told from one picture for all, so that those who read already have to be brought up to it.
         if (!tell()) {
             gather();
+            samples.clear();
             told = shown.testbed().overview();
         }
         readers.add(reader);

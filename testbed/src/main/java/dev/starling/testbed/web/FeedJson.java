@@ -241,6 +241,7 @@ final class FeedJson {
                 item.delays.quantileMs(0.5),
                 item.delays.quantileMs(0.95),
                 item.delays.quantileMs(1),
-                item.later);
+                item.later,
+                item.last);
     }
 }

@@ -28,6 +28,9 @@ final class Items {
         /** Whom it is for and who has not got it. */
         final BitSet waiting;
 
+        /** The highest number that a peer had then: newcomers get higher ones. */
+        final int last;
+
         int of;
         int later;
         boolean changed = true;
@@ -37,6 +40,7 @@ final class Items {
             from = published.peer();
             text = published.text();
             publishedNs = published.timeNs();
+            last = present.length() - 1;
             waiting = (BitSet) present.clone();
             if (from >= 0) {
                 waiting.clear(from);

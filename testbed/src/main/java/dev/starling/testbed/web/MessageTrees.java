@@ -38,6 +38,9 @@ final class MessageTrees implements TraceSource {
 
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
+    /** How often each item was sent, the one that was sent last at the end. */
+    private final LinkedHashMap<String, Integer> copies = new LinkedHashMap<>(16, 0.75f, true);
+
     private final ObservationLog log;
     private final Map<Integer, Deque<Came>> latest = new HashMap<>();
     private final Map<Integer, LinkedHashMap<String, Came>> firsts = new HashMap<>();
@@ -69,6 +72,7 @@ final class MessageTrees implements TraceSource {
         final Observation.Published published;
         final Map<Integer, Hop> hops = new LinkedHashMap<>();
         long lastNs;
+        int copies;
 
         Tree(Observation.Published published) {
             this.published = published;
@@ -105,6 +109,7 @@ final class MessageTrees implements TraceSource {
             Tree copy = new Tree(tree.published);
             copy.hops.putAll(tree.hops);
             copy.lastNs = tree.lastNs;
+            copy.copies = copies.getOrDefault(id, 0);
             return copy;
         });
     }
@@ -120,7 +125,7 @@ final class MessageTrees implements TraceSource {
                 root.timeNs(),
                 tree.lastNs - root.timeNs(),
                 false,
-                Map.of("text", root.text())));
+                Map.of("text", root.text(), "copies sent", String.valueOf(tree.copies))));
         tree.hops.forEach((peer, hop) -> spans.add(new Span(
                 "p" + peer,
                 hop.from == root.peer() || tree.hops.containsKey(hop.from) ? "p" + hop.from : "p" + root.peer(),
@@ -144,6 +149,10 @@ final class MessageTrees implements TraceSource {
     private synchronized void saw(Observation observation) {
         if (observation instanceof Observation.Sent sent && CARRIERS.contains(sent.kind())) {
             sentNs.put(sent.message(), sent.timeNs());
+            log.itemOf(sent.message()).ifPresent(item -> copies.merge(item, 1, Integer::sum));
+            if (copies.size() > EARLY_MAX) {
+                copies.pollFirstEntry();
+            }
             if (sentNs.size() > UNDER_WAY_MAX) {
                 sentNs.pollFirstEntry();
             }

@@ -3,14 +3,18 @@ package dev.starling.testbed.web;
 import dev.starling.net.web.EventStream;
 import dev.starling.net.web.WebAnswer;
 import dev.starling.net.web.WebRequest;
+import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.overlay.Onlooker;
 import dev.starling.testbed.overlay.OverlayPicture;
+import dev.starling.testbed.overlay.OverlayRound;
 import dev.starling.testbed.scenario.OverlayScenario;
 import dev.starling.testbed.scenario.OverlayScenarioRun;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,8 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     private final List<EventStream> readers = new CopyOnWriteArrayList<>();
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final KeptRounds kept = new KeptRounds();
+    private final Map<String, Verdict> undone = new ConcurrentSkipListMap<>();
+    private volatile List<OverlayRound> rounds = List.of();
     private volatile @Nullable OverlayPicture latest;
 
     /**
@@ -61,6 +67,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
 
     @Override
     public void roundIsOver(double beganMs, OverlayPicture picture) {
+        rounds = picture.rounds();
         kept.keep(picture.rounds().getLast().number(), OverlayJson.round(beganMs, picture));
     }
 
@@ -101,14 +108,31 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         return List.copyOf(done);
     }
 
-    /** How the checks of the scenario stand. */
+    /** An event of the scenario could not be done. */
+    public void refused(String line, String why) {
+        undone.put(line, new Verdict(false, "not done: " + why));
+    }
+
+    /** How the checks of the scenario stand; those of one that runs by itself, as they were after its last round. */
     byte[] checks() {
-        OverlayPicture known = latest;
-        return ScenariosJson.checks(
-                known == null || known.rounds().isEmpty()
-                        ? Map.of()
-                        : scenario.map(played -> OverlayScenarioRun.verdicts(played, known.rounds()))
-                                .orElse(Map.of()));
+        List<OverlayRound> all = rounds;
+        if (scenario.isEmpty() || all.isEmpty()) {
+            return ScenariosJson.checks(Map.of(), /* over= */ false, "");
+        }
+        OverlayScenario played = scenario.get();
+        boolean over = !played.lesson() && all.size() >= played.rounds();
+        Map<String, Verdict> verdicts =
+                new LinkedHashMap<>(OverlayScenarioRun.verdicts(played, over ? all.subList(0, played.rounds()) : all));
+        verdicts.putAll(undone);
+        return ScenariosJson.checks(verdicts, over, played.lesson() ? "" : caption(played, all.size()));
+    }
+
+    /** What the latest event says, and after its round what there was to be seen. */
+    private static String caption(OverlayScenario played, int roundsOver) {
+        return played.events().stream()
+                .filter(event -> event.round() <= roundsOver + 1)
+                .map(event -> (event.say() + (event.round() <= roundsOver ? " " + event.see() : "")).strip())
+                .reduce("", (earlier, later) -> later.isEmpty() ? earlier : later);
     }
 
     WebAnswer control(WebRequest request) {

@@ -12,6 +12,7 @@ import dev.starling.testbed.overlay.OneMessage;
 import dev.starling.testbed.overlay.OverlayKind;
 import dev.starling.testbed.overlay.OverlayPicture;
 import dev.starling.testbed.overlay.OverlaySettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,10 @@ final class PageSite implements Site {
     private static final int SPREAD_PEERS = 40;
     private static final long CONTROL_SECONDS_MAX = 300;
     private static final long ASK_SECONDS_MAX = 10;
+    private static final Duration BRIEFLY = Duration.ofMillis(100);
 
     private final Feed feed;
+    private final UnderWay underWay = new UnderWay();
     private final StaticFiles files = new StaticFiles();
 
     PageSite(Feed feed) {
@@ -93,8 +96,8 @@ final class PageSite implements Site {
                         request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
             case "/api/scenarios" ->
                 WebAnswer.json(ScenariosJson.with(shown.runs().scenario()));
-            case "/api/checks" ->
-                WebAnswer.json(ScenariosJson.checks(shown.runs().checks()));
+            case "/api/checks" -> checks(shown.runs());
+            case "/api/answer" -> answerOf(request.number("number", 0, Long.MAX_VALUE, 0));
             case "/api/snapshots" ->
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
@@ -178,6 +181,8 @@ final class PageSite implements Site {
                                 "not done within " + CONTROL_SECONDS_MAX
                                         + " s; a paused testbed does it when time goes on"));
             }
+            case "/api/begin" ->
+                answerOf(underWay.keep(shown.testbed().now(JsonBytes.field(request.body(), "command"))));
             case "/api/pace" -> pace(shown, JsonBytes.field(request.body(), "speed"));
             case "/api/give-up" -> answered(shown.testbed().giveUp(JsonBytes.field(request.body(), "command")));
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
@@ -191,6 +196,21 @@ final class PageSite implements Site {
             }
             default -> notThere();
         };
+    }
+
+    private WebAnswer answerOf(long number) {
+        return underWay.of(number)
+                .map(answer -> within(answer, BRIEFLY)
+                        .map(PageSite::answered)
+                        .orElseGet(() ->
+                                WebAnswer.json(JsonBytes.object(json -> json.writeNumberProperty("underWay", number)))))
+                .orElseGet(() -> WebAnswer.refusal(404, "there is no command " + number + " any more"));
+    }
+
+    private static WebAnswer checks(Runs runs) {
+        // First: the checks of what is over are its last ones.
+        boolean over = runs.isOver();
+        return WebAnswer.json(ScenariosJson.checks(runs.checks(), over, runs.caption()));
     }
 
     /** How fast time passes for those who watch: what a person asks for is a control. */
@@ -223,8 +243,12 @@ final class PageSite implements Site {
     }
 
     private static <T> Optional<T> within(CompletableFuture<T> future, long seconds) {
+        return within(future, Duration.ofSeconds(seconds));
+    }
+
+    private static <T> Optional<T> within(CompletableFuture<T> future, Duration time) {
         try {
-            return Optional.of(future.get(seconds, TimeUnit.SECONDS));
+            return Optional.of(future.get(time.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

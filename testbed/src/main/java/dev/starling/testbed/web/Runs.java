@@ -63,6 +63,16 @@ public interface Runs {
         return Map.of();
     }
 
+    /** Whether a scenario that runs by itself has come to its end: its checks stay as they were then. */
+    default boolean isOver() {
+        return false;
+    }
+
+    /** What such a scenario says at present; empty for nothing. */
+    default String caption() {
+        return "";
+    }
+
     /** The same with another seed, and without what has been asked for since. */
     Optional<String> again(long seed);
 }

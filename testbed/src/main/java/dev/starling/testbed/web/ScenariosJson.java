@@ -96,10 +96,15 @@ final class ScenariosJson {
         json.writeEndObject();
     }
 
-    static byte[] checks(Map<String, Verdict> checks) {
-        return JsonBytes.object(json -> array(
-                json,
-                "checks",
-                () -> checks.forEach((name, verdict) -> JsonBytes.row(json, name, verdict.held(), verdict.detail()))));
+    static byte[] checks(Map<String, Verdict> checks, boolean over, String caption) {
+        return JsonBytes.object(json -> {
+            array(
+                    json,
+                    "checks",
+                    () -> checks.forEach(
+                            (name, verdict) -> JsonBytes.row(json, name, verdict.held(), verdict.detail())));
+            json.writeBooleanProperty("over", over);
+            json.writeStringProperty("caption", caption);
+        });
     }
 }

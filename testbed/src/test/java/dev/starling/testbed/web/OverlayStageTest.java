@@ -68,7 +68,7 @@ final class OverlayStageTest {
 
             bed.page().show(stage);
             assertThat(get(bed, "/")).contains("<title>Starling overlay</title>");
-            assertThat(get(bed, "/api/checks")).isEqualTo("{\"checks\":[]}");
+            assertThat(get(bed, "/api/checks")).isEqualTo("{\"checks\":[],\"over\":false,\"caption\":\"\"}");
             job.show(stage);
             job.start();
             CompletableFuture<String> killed = live.ask("kill server");

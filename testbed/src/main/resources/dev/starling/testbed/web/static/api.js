@@ -70,7 +70,8 @@ function fromFile(path) {
   if (!found) {
     throw new Refused(404, 'This was not saved with the run.');
   }
-  return found;
+  const search = new URLSearchParams(query).get('search');
+  return search ? { traces: found.traces.filter(([id, name]) => id.startsWith(search) || name.includes(search)) } : found;
 }
 
 export async function post(path, body) {

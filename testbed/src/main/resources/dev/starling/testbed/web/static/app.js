@@ -188,7 +188,8 @@ follow(event => event.type === 'overlay' ? makeRoom() : take(event), state => {
 
 // ---- sharing
 
-const encode = text => btoa(String.fromCharCode(...new TextEncoder().encode(text))).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
+const SHARED_MAX = 10_000;
+const encode = text => btoa(Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join('')).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
 const decode = text => new TextDecoder().decode(Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), c => c.charCodeAt(0)));
 
 async function share(file) {
@@ -196,9 +197,9 @@ async function share(file) {
     const text = file ?? (await get('/api/share')).file;
     $('share-file').value = text;
     $('share-link').value = `${location.origin}/#replay=${encode(text)}`;
-    $('share-problem').textContent = '';
+    $('share-problem').textContent = !file && text.split('\n').length > SHARED_MAX + 1 ? `These are the first ${SHARED_MAX} controls; --record keeps all.` : '';
     $('share-what').textContent = store.clock.simulated
-      ? 'The file holds how the run began and each control with its time. It replays exactly, event by event: here, on any testbed’s page, or by ./starling testbed replay FILE. The link opens where a testbed has this address.'
+      ? 'The file holds how the run began and each control with its time. It replays exactly, event by event: here, on any testbed’s page, or by ./starling testbed replay FILE. The link has no token: it opens in a browser that has been given that of a testbed at this address.'
       : 'The file holds how the run began and each control with its time. Real peers are asked the same at the same times; what the machine and its sockets do may differ.';
     if (!$('dialog-share').open) {
       $('dialog-share').showModal();
@@ -273,15 +274,19 @@ const ACTIONS = {
 };
 names.forEach((name, index) => { ACTIONS[index + 1] = () => show(name); });
 
+const TYPED_IN = 'input:not([type=range], [type=checkbox]), textarea, select';
 document.addEventListener('keydown', event => {
   if (event.key === 'Escape' && touring()) {
     endTour();
     return;
   }
+  if (touring() || document.querySelector('dialog[open]')) {
+    return;
+  }
   // A dialog that was just closed may keep the focus until the next frame.
-  const typing = !event.target.closest('dialog:not([open])') && event.target.closest('input, textarea, select, dialog, button, summary');
-  const harmless = !typing || typing.tagName === 'BUTTON' && event.key !== ' ';
-  if (event.ctrlKey || event.metaKey || event.altKey || !harmless || !ACTIONS[event.key]) {
+  const own = event.key === ' ' ? `${TYPED_IN}, input, button, summary` : TYPED_IN;
+  const taken = !event.target.closest('dialog') && event.target.closest(own);
+  if (event.ctrlKey || event.metaKey || event.altKey || taken || !ACTIONS[event.key]) {
     return;
   }
   event.preventDefault();

@@ -4,6 +4,7 @@ import { colour, kindColour } from './colours.js';
 import { table, whileOpen } from './tables.js';
 import { choose } from './spread.js';
 import { events, read } from './log.js';
+import { inHall } from './full-screen.js';
 
 const $ = id => document.getElementById(id);
 const STEP_NS = 2.5e8;
@@ -31,18 +32,20 @@ function begin() {
   }
 }
 
+const large = px => inHall() ? 1.6 * px : px;
+
 const tooltip = () => ({
   trigger: 'axis', renderMode: 'richText', confine: true,
-  backgroundColor: colour('panel'), borderColor: colour('line'), textStyle: { color: colour('text'), fontSize: 12 },
+  backgroundColor: colour('panel'), borderColor: colour('line'), textStyle: { color: colour('text'), fontSize: large(12) },
 });
 
 function frame(name, more) {
   const line = { lineStyle: { color: colour('line') } };
-  const label = { color: colour('dim'), fontSize: 11 };
+  const label = { color: colour('dim'), fontSize: large(11) };
   return {
     animation: false, textStyle: { fontFamily: 'system-ui, sans-serif' }, tooltip: tooltip(),
-    grid: { left: 52, right: 26, top: 34, bottom: 34 },
-    legend: { textStyle: { color: colour('dim'), fontSize: 11 }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll', ...legends[name] },
+    grid: { left: large(52), right: large(26), top: large(34), bottom: large(34) },
+    legend: { textStyle: { color: colour('dim'), fontSize: large(11) }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll', ...legends[name] },
     xAxis: { axisLine: line, axisLabel: label, ...more.xAxis },
     yAxis: { axisLabel: label, splitLine: line, nameTextStyle: label, ...more.yAxis },
     graphic: more.graphic ?? [], series: more.series,
@@ -115,9 +118,9 @@ function draw() {
   drawTraffic();
   const reasons = Object.entries(store.lost).filter(([, count]) => count > 0);
   charts.drops.setOption(frame('drops', {
-    xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: 11, interval: 0, width: 110, lineHeight: 14, overflow: 'break' } },
+    xAxis: { type: 'category', data: reasons.map(([word]) => word), axisLabel: { color: colour('dim'), fontSize: large(11), interval: 0, width: large(110), lineHeight: large(14), overflow: 'break' } },
     yAxis: { type: 'value' },
-    graphic: reasons.length ? [] : [{ type: 'text', left: 'center', top: 'middle', style: { text: 'Nothing was lost so far.', fill: colour('dim'), fontSize: 13 } }],
+    graphic: reasons.length ? [] : [{ type: 'text', left: 'center', top: 'middle', style: { text: 'Nothing was lost so far.', fill: colour('dim'), fontSize: large(13) } }],
     series: [{ name: 'lost', type: 'bar', barMaxWidth: 60, itemStyle: { color: colour('bad') }, data: reasons.map(([, count]) => count) }],
   }), true);
 }
@@ -135,7 +138,7 @@ function drawTraffic() {
       name: kind, type: 'line', symbol: 'none', lineStyle: { width: 1.6, color: kindColour(kind) }, itemStyle: { color: kindColour(kind) },
       areaStyle: { opacity: .12, color: kindColour(kind) },
       data: points.map(point => [point.timeNs / 1e9, Math.round(point.perSecond[kind] ?? 0)]),
-      markLine: index ? undefined : { symbol: 'none', silent: true, lineStyle: { color: colour('warm'), type: 'solid', width: 1 }, label: { color: colour('dim'), fontSize: 10, position: 'insideEndTop', formatter: mark => mark.name },
+      markLine: index ? undefined : { symbol: 'none', silent: true, lineStyle: { color: colour('warm'), type: 'solid', width: 1 }, label: { color: colour('dim'), fontSize: large(10), position: 'insideEndTop', formatter: mark => mark.name },
         data: asked.map((each, index) => ({ xAxis: each.timeNs / 1e9, name: named(each, index) })) },
     })),
   }), true);

@@ -7,6 +7,7 @@ const $ = id => document.getElementById(id);
 const LASTS_MS = 8000;
 const BEND = 2; // Most happens at the beginning: there time passes slowly, in the pictures and in the curves.
 const SIDES = { left: 'accent', right: 'warm' };
+const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const runs = kept();
 const shown = {};
 let playing = null;
@@ -23,6 +24,9 @@ function choose(side, index) {
   const worker = new Worker('/layout-worker.js');
   const now = shown[side] = { run, worker, places: new Map(), had: new Map(run.hops.map(hop => [hop[0], hop])) };
   worker.onmessage = ({ data }) => {
+    if (calm.matches && data.hot && !data.first) {
+      return;
+    }
     for (let i = 0; i < data.positions.length; i += 3) {
       now.places.set(data.positions[i], [data.positions[i + 1], data.positions[i + 2]]);
     }
@@ -134,7 +138,7 @@ function numberTable() {
   const quantile = (run, share) => { const times = run.hops.filter(([to]) => to >= 0).map(hop => hop[3]).sort((a, b) => a - b); return times.length ? millis(times[Math.min(times.length - 1, Math.floor(share * times.length))]) : '–'; };
   const rows = [
     ['reached', run => `${run.hops.filter(([to]) => to >= 0).length} of ${run.of}`], ['half of them after', run => quantile(run, .5)], ['95 % after', run => quantile(run, .95)],
-    ['the last after', run => quantile(run, 1)], ['hops at most', run => Math.max(0, ...run.hops.map(hop => hop[2])) || '–'], ['messages for it', run => run.messages ?? '–'],
+    ['the last after', run => quantile(run, 1)], ['hops at most', run => Math.max(0, ...run.hops.map(hop => hop[2])) || '–'], ['copies of it that were sent', run => run.messages ?? '–'],
   ];
   $('numbers').replaceChildren(table('One message on each side: chance has its part in these', [['what', row => row[0]], ['left', row => row[1](shown.left.run), true], ['right', row => row[1](shown.right.run), true]], rows));
 }
@@ -170,7 +174,12 @@ function play() {
 }
 
 $('play').addEventListener('click', play);
-$('at').addEventListener('input', () => { playing = null; draw(); });
+$('at').addEventListener('input', () => {
+  if (playing !== null) {
+    play();
+  }
+  draw();
+});
 addEventListener('resize', draw);
 $('theme').addEventListener('click', () => {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
@@ -178,6 +187,12 @@ $('theme').addEventListener('click', () => {
   applyTheme(other);
   legend();
   draw();
+});
+
+document.addEventListener('keydown', event => {
+  if (event.key === 't' && !event.ctrlKey && !event.metaKey && !event.altKey && !event.target.closest('select')) {
+    $('theme').click();
+  }
 });
 
 if (runs.length) {
@@ -189,7 +204,7 @@ if (runs.length) {
     choose(side, index);
   }
   requestAnimationFrame(frame);
-  if (!matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  if (!calm.matches) {
     play();
   }
 } else {

@@ -2,13 +2,12 @@
 import { store, live } from './store.js';
 import { send } from './controls.js';
 import { toast } from './toast.js';
-import { hops, choose } from './spread.js';
-import { read, events } from './log.js';
+import { hops, choose, isFor } from './spread.js';
 import { keep, ofOverlay } from './kept.js';
 import { get } from './api.js';
 
 const $ = id => document.getElementById(id);
-const CARRIERS = /^(PUBLISH|MESSAGE|SYNC|QUERY)$/;
+const LAST_COPIES_MS = 600; // They are sent when the last peer has it.
 
 /** Keeps the message that is followed, with the network as it is now. */
 async function keepChosen(title) {
@@ -17,13 +16,9 @@ async function keepChosen(title) {
     toast('Publish something first, or choose a message.', false);
     return false;
   }
-  await read();
-  const way = hops();
-  const endNs = Math.max(item.publishedNs, ...way.map(hop => hop.atNs));
-  let messages = 0;
-  for (let i = events.at(item.publishedNs); i < events.size && events.sent[i] <= endNs; i++) {
-    messages += CARRIERS.test(events.kinds[events.kind[i]]) ? 1 : 0;
-  }
+  const way = hops().filter(hop => hop.to < 0 || isFor(hop.to));
+  const trace = await get('/api/trace/' + encodeURIComponent(item.id)).catch(() => null);
+  const messages = Number(trace?.spans[0].attributes['copies sent']) || null;
   const { topology, transport, world } = live.run;
   const loss = Math.round(live.conditions.loss * 1000) / 10;
   keep({
@@ -37,10 +32,19 @@ async function keepChosen(title) {
 
 const wait = ms => new Promise(done => setTimeout(done, ms));
 
+/** With a step left out, what is shown would not be what its title says. */
+async function must(command) {
+  const answer = await send(command, true);
+  if (!answer.ok) {
+    throw new Error(`${command}: ${answer.text}`);
+  }
+  return answer;
+}
+
 async function publishAndKeep(text, title) {
   const from = live.peers.has(store.a) ? store.a : [...live.peers.keys()][0]; // The chosen one may have died.
   const known = new Set(live.items.keys());
-  const answer = await send(`publish ${from} ${text}`, true);
+  const answer = await must(`publish ${from} ${text}`);
   for (let i = 0; i < 100; i++) {
     const item = [...live.items.values()].find(each => !known.has(each.id) && each.text === text);
     if (item) {
@@ -52,44 +56,52 @@ async function publishAndKeep(text, title) {
     }
     await wait(100);
   }
-  await keepChosen(title);
+  await wait(LAST_COPIES_MS);
+  if (live.items.get(store.message)?.text !== text || !await keepChosen(title)) {
+    throw new Error(`“${text}” was not seen to be published`);
+  }
 }
 
 const PAIRS = {
   async loss() {
     const before = live.conditions.loss;
-    await send('loss 0', true);
+    await must('loss 0');
     await publishAndKeep('nothing is lost', 'loss 0 %');
-    await send('loss 30%', true);
+    await must('loss 30%');
     await publishAndKeep('three of ten are lost', 'loss 30 %');
-    await send(`loss ${before}`, true);
+    await must(`loss ${before}`);
   },
   async shape() {
     const before = live.run.topology;
     for (const seed of live.seeds.keys()) {
-      await send(`kill seed ${-seed}`, true); // They would carry it across the ring.
+      await must(`kill seed ${-seed}`); // They would carry it across the ring.
     }
-    await send('topology ring', true);
+    await must('topology ring');
     await wait(3000);
     await publishAndKeep('around the ring', 'a ring');
-    await send('topology random:3', true);
+    await must('topology random:3');
     await wait(3000);
     await publishAndKeep('through random links', 'random links, 3 each');
-    await send(`topology ${before}`, true);
+    await must(`topology ${before}`);
   },
   async tree() {
     const peers = Math.max(3, Math.min(100, live.peers.size));
-    await publishAndKeep('from all sides', `a flood: everybody passes it on to ${live.run.transport === 'udp' ? 'several neighbours' : 'all who are linked'}`);
+    const loss = live.conditions.loss ? `, loss ${Math.round(live.conditions.loss * 100)} %` : '';
+    await publishAndKeep('from all sides', `a flood, ${live.peers.size} peers${loss}: everybody passes it on to ${live.run.transport === 'udp' ? 'several neighbours' : 'all who are linked'}`);
     const tree = await get(`/api/spread?overlay=plumtree&peers=${peers}`);
-    keep({ ...ofOverlay(tree, tree.walks[0]), title: `a tree: Plumtree, ${peers} peers` });
+    keep({ ...ofOverlay(tree, tree.walks[0]), title: `a tree: Plumtree, ${peers} peers${loss && ', no loss'}` });
   },
 };
 
 async function both(name) {
   $('dialog-compare').close();
   toast('Publishing twice; both will be shown side by side …');
-  await PAIRS[name]();
-  location.assign('/compare.html');
+  try {
+    await PAIRS[name]();
+    location.assign('/compare.html');
+  } catch (problem) {
+    toast('Not compared. ' + problem.message, false);
+  }
 }
 
 $('compare').addEventListener('click', () => {

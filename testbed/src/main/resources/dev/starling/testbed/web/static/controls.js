@@ -1,6 +1,6 @@
 // Every control: what it sends, when it is offered, and what came of it.
 import { store, live, onChange, changed, seconds } from './store.js';
-import { post, isSaved, look } from './api.js';
+import { get, post, isSaved, look } from './api.js';
 import { element } from './tables.js';
 import { toast } from './toast.js';
 import { beforehand, goOn, holdBack } from './spread.js';
@@ -10,6 +10,8 @@ const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const REAL_WAIT_MS = 1500;
+const ASK_AGAIN_MS = 100; // For each command that waits.
+let waiting = 0;
 
 const COMMANDS = {
   'ping-ab': () => `ping ${value('a')} ${value('b')}`,
@@ -36,7 +38,7 @@ export async function send(command, quietly = false) {
     returnToNow(); // What is done is done now.
   }
   try {
-    const answer = await post('/api/control', { command });
+    const answer = await obeyed(command);
     if (!quietly && !answer.ok) {
       toast(answer.text, false);
     }
@@ -45,6 +47,22 @@ export async function send(command, quietly = false) {
     toast(problem.message, false);
     return { ok: false, text: problem.message };
   }
+}
+
+/** What takes long is asked after again and again: a browser has six connections, and commands that wait must not hold them. */
+async function obeyed(command) {
+  const { generation } = live;
+  let answer = await post('/api/begin', { command });
+  while (answer.underWay) {
+    waiting++;
+    await new Promise(resolve => setTimeout(resolve, ASK_AGAIN_MS * waiting));
+    waiting--;
+    if (generation !== live.generation) {
+      return { ok: false, text: `Another run has begun before “${command}” was done.` };
+    }
+    answer = await get('/api/answer?number=' + answer.underWay);
+  }
+  return answer;
 }
 
 /** Presses a control by name, if it is offered. */
@@ -162,16 +180,8 @@ for (const side of ['a', 'b']) {
 }
 $('loss').addEventListener('input', () => { $('loss-out').textContent = value('loss') + ' %'; });
 
-const told = new Set();
-
 /** A command that begins, or what came of one that is under way: how a publication goes on is told meanwhile. */
 function log(timeNs, command, ok, text) {
-  // Who has just come is told the last moments twice.
-  const key = `${timeNs} ${command} ${ok}`;
-  if (told.has(key)) {
-    return;
-  }
-  told.add(key);
   const list = $('log');
   const begins = ok === undefined;
   let entry = begins ? null : [...list.querySelectorAll('.under-way')].findLast(each => each.dataset.asked === command);
@@ -272,7 +282,6 @@ function offer() {
 
 onChange((what, messages, obeyed, event) => {
   if (what.has('all')) {
-    told.clear();
     $('log').replaceChildren(element('li', 'Commands and their answers stand here, whoever gave them.', 'hint'));
   }
   for (const entry of (event?.asked ?? []).concat(event?.begun ?? [], obeyed ?? []).sort((one, other) => one[0] - other[0])) {

@@ -6,6 +6,7 @@ import { flightsAt } from './past.js';
 
 const FLIGHTS_MAX = 1500;
 const CARRIERS = new Set(['PUBLISH', 'MESSAGE']);
+const calm = matchMedia('(prefers-reduced-motion: reduce)');
 let flying = [];
 const landing = new Map(); // number → when the next dot with something published comes there.
 
@@ -55,7 +56,7 @@ export function land(now) {
 export function flightsShown(now) {
   if (store.past) {
     flying = [];
-    return flightsAt(store.timeNs, FLIGHTS_MAX).filter(flight => flight.lost || !hidden(flight.kind));
+    return calm.matches && document.body.classList.contains('playing') ? [] : flightsAt(store.timeNs, FLIGHTS_MAX).filter(flight => flight.lost || !hidden(flight.kind));
   }
   flying = flying.filter(flight => now < flight.end);
   flying.forEach(flight => { flight.share = (now - flight.begin) / (flight.end - flight.begin); });

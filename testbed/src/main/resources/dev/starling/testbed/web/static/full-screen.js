@@ -13,7 +13,7 @@ export function fullScreenSwitch(changed) {
       set(false);
     }
   });
-  return async () => {
+  const toggle = async () => {
     set(!inHall());
     try {
       await (inHall() ? document.documentElement.requestFullscreen() : document.fullscreenElement && document.exitFullscreen());
@@ -21,4 +21,11 @@ export function fullScreenSwitch(changed) {
       // The window is large enough.
     }
   };
+  document.getElementById('leave-hall').addEventListener('click', toggle);
+  document.addEventListener('keydown', event => {
+    if (event.key === 'Escape' && inHall() && !document.querySelector('dialog[open]')) {
+      toggle();
+    }
+  });
+  return toggle;
 }

@@ -13,8 +13,17 @@ export function keep(run) {
 export function ofOverlay(now, walk) {
   const last = now.rounds.at(-1);
   const peers = now.peers.filter(peer => !peer[2]).map(peer => peer[0]);
+  const cameBy = new Map(walk.steps.map(([, from, to]) => [to, from]));
+  // Not every overlay's messages count their hops.
+  const hopsTo = peer => {
+    let hops = 0;
+    for (let at = peer; cameBy.has(at) && hops < cameBy.size; at = cameBy.get(at)) {
+      hops++;
+    }
+    return hops;
+  };
   return {
     title: `${peers.length} peers, ${now.overlay}, ${now.world}: ${walk.what}`, text: walk.what, of: peers.length - 1, from: walk.from, peers, links: now.links, round: false,
-    hops: walk.steps.map(([afterMs, from, to, hops]) => [to, from, hops, afterMs]), messages: last && last[5] + last[10], // All that brought it, also to those who had it; not what keeps the links.
+    hops: walk.steps.map(([afterMs, from, to, hops]) => [to, from, hops || hopsTo(to), afterMs]), messages: last && last[5] + last[10], // All that brought it, also to those who had it; not what keeps the links.
   };
 }

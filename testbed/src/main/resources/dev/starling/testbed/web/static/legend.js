@@ -43,10 +43,23 @@ export function paintLegend(context, x, y) {
   context.textAlign = 'left';
   entries.forEach(({ name, count, style }, row) => {
     context.fillStyle = style;
-    context.beginPath();
-    context.arc(x + 5, y + 19 * row - 4, 5, 0, 2 * Math.PI);
-    context.fill();
+    paintKey(context, name, x + 5, y + 19 * row - 4);
     context.fillStyle = colour('text');
     context.fillText(`${name}: ${count}`, x + 16, y + 19 * row);
   });
+}
+
+const OUTLINES = {
+  seed: [[0, -6], [6, 0], [0, 6], [-6, 0]],
+  dead: [[-3.5, -5], [0, -1.5], [3.5, -5], [5, -3.5], [1.5, 0], [5, 3.5], [3.5, 5], [0, 1.5], [-3.5, 5], [-5, 3.5], [-1.5, 0], [-5, -3.5]],
+};
+
+function paintKey(context, name, x, y) {
+  context.beginPath();
+  if (OUTLINES[name]) {
+    OUTLINES[name].forEach(([right, down], index) => index ? context.lineTo(x + right, y + down) : context.moveTo(x + right, y + down));
+  } else {
+    context.arc(x, y, 5, 0, 2 * Math.PI);
+  }
+  context.fill();
 }

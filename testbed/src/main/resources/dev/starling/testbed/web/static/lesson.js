@@ -7,7 +7,8 @@ const CHECK_MS = 1500;
 let all = [];
 let playing = null; // {scenario, step, done}
 let asked = 0;
-let checks = [];
+const NOTHING_YET = { checks: [], over: false, caption: '' };
+let standing = NOTHING_YET;
 let tools = {}; // {send, toast} of the page, and {show, showNamed} where it has views
 
 /** What checks are about, for those who read their names for the first time. */
@@ -128,7 +129,6 @@ function show() {
   tools.showNamed?.(scenario.lesson && !over ? `${scenario.steps[step].say} ${scenario.steps[step].see}` : '');
   $('caption-title').textContent = scenario.name.replace('lesson-', '') + (scenario.lesson && !over ? `, ${step + 1} of ${scenario.steps.length}` : '');
   if (!scenario.lesson) {
-    $('caption-text').textContent = scenario.about;
     $('caption-buttons').replaceChildren();
   } else if (over) {
     $('caption-text').textContent = 'That was all. What was checked meanwhile:';
@@ -146,26 +146,37 @@ function show() {
   }
 }
 
+/** Of a lesson at its end; of a scenario from its beginning, but that until its end nothing is said to hold or not. */
 function showChecks() {
-  const shown = !playing.scenario.lesson || playing.step >= playing.scenario.steps.length;
-  $('caption-checks').replaceChildren(...(shown ? checks : []).map(([name, held, detail]) => {
-    const words = playing.scenario.lesson && HELD[name.split(' ')[0]];
-    const made = element('span', `${held ? '✓' : '✗'} ${words || name}`, held ? 'verdict' : 'verdict no');
-    made.title = words ? `${name}: ${detail}` : detail;
+  const { lesson, steps, about } = playing.scenario;
+  const over = lesson ? playing.step >= steps.length : standing.over;
+  const failed = standing.checks.filter(([, held]) => !held).length;
+  const text = over ? `It is over, and ${failed ? 'not all has held' : 'all has held'}. Its peers stay.` : standing.caption || about;
+  if (!lesson && $('caption-text').textContent !== text) {
+    $('caption-text').textContent = text;
+  }
+  $('caption-checks').replaceChildren(...(over || !lesson ? standing.checks : []).map(([name, held, detail]) => {
+    const words = lesson && HELD[name.split(' ')[0]];
+    const made = !over ? element('span', '… ' + name, 'verdict open')
+      : held ? element('span', '✓ ' + (words || name), 'verdict') : element('span', `✗ ${words || name}: ${detail}`, 'verdict no');
+    made.title = `${name}: ${detail}`;
     return made;
   }));
 }
 
 async function check() {
-  asked = performance.now();
+  const now = playing;
+  asked = Infinity; // One question at a time.
   try {
-    checks = (await get('/api/checks')).checks;
-    if (playing) {
+    const told = await get('/api/checks');
+    if (playing === now) {
+      standing = told;
       showChecks();
     }
   } catch {
     // It is asked again soon.
   }
+  asked = performance.now();
 }
 
 function end() {
@@ -188,7 +199,7 @@ function after(scenario, commands) {
 /** A run has begun, perhaps of a scenario; so much has been done in it already. */
 export async function begun(name, commands = []) {
   end();
-  checks = [];
+  standing = NOTHING_YET;
   if (name) {
     const { played: scenario, done = [] } = await load();
     // A saved run obeys nobody, so that no lesson can go on there.
@@ -198,6 +209,7 @@ export async function begun(name, commands = []) {
         tools.show?.('network');
       }
       show();
+      check();
     }
   }
 }

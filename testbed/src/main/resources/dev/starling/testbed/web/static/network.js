@@ -41,8 +41,9 @@ const calm = matchMedia('(prefers-reduced-motion: reduce)');
 
 const FRAME_MS = 1000 / 60;
 const LEGEND_WIDTH = 190;
+const SEEDS_SHOWN_MAX = 2000; // Peers; a seed has a line to each.
 
-const withSeeds = () => $('show-seeds').checked && store.peers.size <= 2000;
+const withSeeds = () => $('show-seeds').checked && store.peers.size <= SEEDS_SHOWN_MAX;
 
 function nodes() {
   return withSeeds() ? [...store.peers.values(), ...store.seeds.values()] : [...store.peers.values()];
@@ -290,7 +291,7 @@ moving.addEventListener('pointermove', event => {
   hover.hidden = !node;
   if (node) {
     const [x, y] = d3.pointer(event, moving);
-    hover.textContent = `${nameOf(node.number)} · ${health(node)}\n${node.id}\n${node.address}\nNAT ${node.nat} · ${node.links} links · ${node.received} received · ${node.cached} cached`;
+    hover.textContent = `${nameOf(node.number)} · ${health(node)}\n${node.id}\n${node.address}\n${node.nat === '-' ? '' : `NAT ${node.nat} · `}${node.links} links · ${node.received} received · ${node.cached} cached`;
     hover.style.left = Math.max(0, Math.min(x + 14, size.w - 250)) + 'px';
     hover.style.top = Math.max(0, Math.min(y + 14, size.h - 90)) + 'px';
   }
@@ -364,7 +365,7 @@ onChange((what, messages) => {
   if (['nodes', 'links', 'all', 'cut', 'topology'].some(word => what.has(word)) && (isOther() || what.has('all'))) {
     graphDirty = dirty = linksDirty = true;
     tree = null;
-    $('show-seeds').parentElement.hidden = !store.seeds.size && ![...store.dead.keys()].some(number => number < 0);
+    $('show-seeds').parentElement.hidden = store.peers.size > SEEDS_SHOWN_MAX || !store.seeds.size && ![...store.dead.keys()].some(number => number < 0);
   }
   if (shown && $('show-messages').checked && !document.hidden && !calm.matches) {
     fly(messages);

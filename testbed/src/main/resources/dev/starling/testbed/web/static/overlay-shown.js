@@ -10,6 +10,17 @@ export function show(picture) {
   now = picture;
 }
 
+/** Does something as if another picture were shown. */
+export function within(picture, work) {
+  const before = now;
+  now = picture;
+  try {
+    return work();
+  } finally {
+    now = before;
+  }
+}
+
 export const searching = () => now.overlay === 'kademlia';
 /** Who looks for files: all searches of a round are one picture. */
 export const files = () => now.overlay === 'gnutella' || now.overlay === 'napster';

@@ -25,6 +25,7 @@ const lastedMs = round => Math.max(0, ...round.walks.map(walk => walk.steps.at(-
 
 export const isPast = () => past !== null;
 export const lastRound = () => kept.at(-1);
+export const wholeRound = () => past ? roundAt(past.timeMs) : lastRound();
 
 /** The picture of the time that is shown; null in the present. */
 export function moment() {

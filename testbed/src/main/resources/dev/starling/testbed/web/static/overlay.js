@@ -8,7 +8,7 @@ import { SvgContext, download, fineCanvas } from './picture.js';
 import { teach, begun, goesOn, choose } from './lesson.js';
 import { toast } from './toast.js';
 import { asOverlayPage } from './saved.js';
-import { SERVER, now, show, searching, files, serverLives, nameOf, early, whole, walkOf, describe, placesOf } from './overlay-shown.js';
+import { SERVER, now, show, within, searching, files, serverLives, nameOf, early, whole, walkOf, describe, placesOf } from './overlay-shown.js';
 import { places, surface, drawRing, drawWay, drawShares } from './overlay-paint.js';
 import * as timeline from './overlay-timeline.js';
 
@@ -39,21 +39,24 @@ function chooseWalk(number) {
   look({ trace: number || null });
 }
 
+/** The walk that is drawn, until when, and the picture that it is of. */
 function shown() {
   if (!$('slow').checked || timeline.isPast()) {
     slow = null;
-    return [current(), Infinity];
+    return [current(), Infinity, now];
   }
   const length = slow?.walk.steps.at(-1)?.[0] ?? 0;
   const at = slow ? (performance.now() - slow.since) / SLOWNESS : 0;
   if (!slow || at > length + 100) {
-    const next = current();
-    if (next?.steps.length && next !== slow?.walk && (next.done || !searching())) {
-      slow = { walk: next, since: performance.now() };
-      return [next, 0];
+    // A lookup says when it is done; a message or a search is when its round is.
+    const round = searching() ? null : timeline.lastRound();
+    const next = round ? within(round, current) : searching() && current()?.done ? current() : null;
+    if (next && (round ? round !== slow?.round : next.steps.length && next !== slow?.walk)) {
+      slow = { walk: next, round, since: performance.now() };
+      return [next, 0, round ?? now];
     }
   }
-  return slow ? [slow.walk, at] : [current(), Infinity];
+  return slow ? [slow.walk, at, slow.round ?? now] : [current(), Infinity, now];
 }
 
 // ---- words
@@ -92,7 +95,7 @@ function head() {
   $('run').replaceChildren(
     chip(element('b', now.world), ' world'), chip(element('b', String(now.peers.filter(peer => peer[0] !== SERVER).length - hostile)), ' peers'),
     ...(hostile ? [chip(element('b', String(hostile)), ' hostile')] : []),
-    ...(now.cut ? [chip(element('b', 'partition'))] : []), chip(`${(now.timeMs / 1000).toFixed(1)} s`));
+    ...(now.cut ? [chip(element('b', now.cut.length > 60 ? now.cut.slice(0, 60) + ' …' : now.cut))] : []), chip(`${(now.timeMs / 1000).toFixed(1)} s`));
   $('walks-title').textContent = files() ? 'Searches of this round' : searching() ? 'Lookups of this round' : 'Message of this round';
   $('keep').hidden = $('compare').hidden = searching() || files();
 }
@@ -164,12 +167,14 @@ function draw() {
   if (!now) {
     return;
   }
-  const [walk, until] = shown();
-  drawRing(walk, until);
-  drawWay(walk, until);
+  const [walk, until, picture] = shown();
+  within(picture, () => {
+    drawRing(walk, until);
+    drawWay(walk, until);
+    $('now').textContent = walk ? describe(walk) : '';
+  });
   drawShares();
   drawWalks(walk);
-  $('now').textContent = walk ? describe(walk) : '';
 }
 
 // ---- what comes in, and what is asked for
@@ -238,13 +243,14 @@ async function send(command, quietly = false) {
 teach({ send: command => send(command, true), toast });
 document.querySelectorAll('[data-close]').forEach(button => button.addEventListener('click', () => button.closest('dialog').close()));
 
-/** The message of this round with its way, to be compared with others. */
+/** The message of the round that was over last, or of the one that is shown, with its way, to be compared with others. */
 $('keep').addEventListener('click', () => {
-  if (!current()) {
-    toast('There is no message yet.', false);
+  const round = timeline.wholeRound();
+  if (round?.overlay !== now.overlay || !round.walks.length) {
+    toast('No round of this overlay is over yet.', false);
     return;
   }
-  keep(ofOverlay(now, current()));
+  keep(ofOverlay(round, round.walks[0]));
   toast('Kept. Compare it with another one.');
 });
 document.querySelectorAll('[data-line]').forEach(button => button.addEventListener('click', () => send(button.dataset.line)));
@@ -263,7 +269,8 @@ function save(asText) {
     const name = `starling-${now.overlay}-${id}-${(now.timeMs / 1000).toFixed(1)}s`;
     const [fine, context] = asText ? [null, new SvgContext(width, height, colour('ground'))] : fineCanvas(width, height, colour('ground'));
     context.setTransform(2, 0, 0, 2, 0, 0);
-    paint(...shown(), surface(context, width, height));
+    const [walk, until, picture] = shown();
+    within(picture, () => paint(walk, until, surface(context, width, height)));
     if (asText) {
       download(name + '.svg', context.toString(), 'image/svg+xml');
     } else {

@@ -17,7 +17,7 @@ export async function prepare() {
 }
 
 /** The times that can be shown without reading on. */
-export const known = () => anchor && anchor.generation === live.generation ? [live.sinceNs, anchor.timeNs] : null;
+export const known = () => anchor && anchor.generation === live.generation ? [anchor.sinceNs, anchor.timeNs] : null;
 
 /** Shows what there was. */
 export function travel(timeNs) {
@@ -196,7 +196,7 @@ const before = timeNs => live.controls.filter(control => control.ok && control.t
 
 /** What was cut: each control does at once what it says. */
 function cutAt(timeNs) {
-  const cutting = /^(cut|heal|partition)\b/;
+  const cutting = /^(cut|heal|partition|topology)\b/;
   if (!live.controls.some(control => control.ok && cutting.test(control.command) && control.timeNs > timeNs && control.timeNs <= anchor.timeNs)) {
     return anchor.cut;
   }
@@ -209,6 +209,8 @@ function cutAt(timeNs) {
       pairs.add(pair);
     } else if (word === 'partition') {
       partition = command;
+    } else if (word === 'topology') {
+      pairs.clear();
     } else if (command === 'heal') {
       pairs.clear();
       partition = '';

@@ -43,12 +43,23 @@ async function show() {
   }
 }
 
+function shut() {
+  asked++;
+  opened = false;
+  box.hidden = true;
+}
+document.addEventListener('keydown', event => {
+  if (event.key === 'Escape' && opened && !document.querySelector('dialog[open]')) {
+    shut();
+  }
+});
+
 function headed(number) {
   const title = element('h2', 'Peer ' + number);
   const close = element('button', '×');
   close.type = 'button';
   close.setAttribute('aria-label', 'Close');
-  close.addEventListener('click', () => { opened = false; box.hidden = true; });
+  close.addEventListener('click', shut);
   title.append(close);
   return title;
 }
@@ -91,9 +102,14 @@ function draw(peer) {
     table('Counters', [['name', row => row[0]], ['value', row => row[1], true]], entries));
   const state = table('', [['', row => row[0]], ['', row => row[1]]], facts);
   state.tHead.remove();
+  const focused = box.contains(document.activeElement) ? document.activeElement : null;
   box.replaceChildren(title, element('p', peer.id, 'id'), state,
     element('p', 'Linked to', 'hint'), neighbours, ...store.past || isSaved ? [] : [counters]);
   box.hidden = false;
+  if (focused) {
+    const alike = [...box.querySelectorAll(focused.tagName)];
+    (alike.find(each => each.textContent === focused.textContent) ?? alike[0])?.focus({ preventScroll: true });
+  }
 }
 
 onChange(what => {

@@ -60,7 +60,7 @@ async function packed(text) {
   return btoa(letters);
 }
 
-/** What begins the page when the file is opened; runs before all modules. */
+/** What begins the page when the file is opened; no module itself, since Firefox takes no import map after one. */
 const BEGIN = `
 const unpack = async id => new Response(new Blob([Uint8Array.from(atob(document.getElementById(id).textContent), c => c.charCodeAt(0))]).stream().pipeThrough(new DecompressionStream('gzip'))).text();
 const url = (text, type) => URL.createObjectURL(new Blob([text], { type }));
@@ -92,7 +92,7 @@ async function asFile(path, run, worker = '') {
     .replace(/<script src=.*<\/script>\n/g, '')
     .replaceAll('/mark.svg', () => image)
     .replace(/<link rel="stylesheet" href="[^"]+">/g, () => `<style>\n${styles.shift()}</style>`)
-    .replace('</body>', () => `<script type="text/plain" id="saved-parts">${packedParts}</script>\n<script type="text/plain" id="saved-run">${packedRun}</script>\n<script type="module">${BEGIN}</script>\n</body>`);
+    .replace('</body>', () => `<script type="text/plain" id="saved-parts">${packedParts}</script>\n<script type="text/plain" id="saved-run">${packedRun}</script>\n<script>(async () => {${BEGIN}})();</script>\n</body>`);
 }
 
 /** The whole run of a testbed as the text of a page. */

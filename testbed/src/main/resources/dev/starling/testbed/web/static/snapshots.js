@@ -22,15 +22,24 @@ export const latest = () => snapshots;
 
 async function refresh() {
   await load();
-  if (!snapshots.some(snapshot => snapshot.id === chosen)) {
-    chosen = snapshots[0]?.id ?? null;
+  draw();
+}
+
+/** Those that were over at the time that is shown. */
+const taken = () => snapshots.filter(snapshot => !store.past || snapshot.endNs <= store.timeNs);
+let listed = 0;
+
+function draw() {
+  listed = taken().length;
+  if (!taken().some(snapshot => snapshot.id === chosen)) {
+    chosen = taken()[0]?.id ?? null;
   }
   list();
   detail();
 }
 
 function list() {
-  $('sn-list').replaceChildren(...snapshots.map(snapshot => {
+  $('sn-list').replaceChildren(...taken().map(snapshot => {
     const button = element('button', `Snapshot ${snapshot.id}`);
     button.type = 'button';
     button.setAttribute('aria-pressed', String(snapshot.id === chosen));
@@ -88,6 +97,9 @@ export function visible(now) {
   }
 }
 onChange((what, messages, obeyed) => {
+  if (shown && what.has('past') && taken().length !== listed) {
+    draw();
+  }
   if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
     refresh();
   }

@@ -1,5 +1,6 @@
 // The strokes of the space–time diagram: lines, arrows, marks and cuts, for a scene that says where times and peers are.
-import { store, nameOf } from './store.js';
+import { store, nameOf, onChange } from './store.js';
+import { inHall } from './full-screen.js';
 import { colour } from './colours.js';
 import { SENT, LOST } from './events.js';
 import { events } from './log.js';
@@ -7,10 +8,12 @@ import { hops } from './spread.js';
 import { inRows } from './picture.js';
 
 /** The room for names and for times. */
-export const LEFT = 62, TOP = 26;
+export let LEFT = 62;
+export const TOP = 26;
+onChange(() => { LEFT = inHall() ? 100 : 62; });
 
 export function paintAxes(context, { x, y, size, t0, t1, lanes, rowHeight }) {
-  context.font = `${document.body.classList.contains('hall') ? 15 : 11}px system-ui, sans-serif`;
+  context.font = `${inHall() ? 17 : 11}px system-ui, sans-serif`;
   context.textAlign = 'center';
   context.fillStyle = colour('dim');
   context.strokeStyle = colour('line');
@@ -22,14 +25,14 @@ export function paintAxes(context, { x, y, size, t0, t1, lanes, rowHeight }) {
   for (const tick of ticks) {
     context.moveTo(scale(tick), TOP - 6);
     context.lineTo(scale(tick), size.h);
-    context.fillText(spread >= 100 ? (tick / 1000).toFixed(1) + ' s' : tick.toFixed(spread < 1 ? 2 : 0) + ' ms', scale(tick), 13);
+    context.fillText(spread >= 100 ? (tick / 1000).toFixed(1) + ' s' : tick.toFixed(spread < 1 ? 2 : 0) + ' ms', scale(tick), inHall() ? 16 : 13);
   }
   context.stroke();
   context.textAlign = 'right';
   context.strokeStyle = colour('faint');
   context.globalAlpha = .5;
   context.beginPath();
-  const every = Math.max(1, Math.ceil(13 / rowHeight));
+  const every = Math.max(1, Math.ceil((inHall() ? 20 : 13) / rowHeight));
   lanes.forEach((number, lane) => {
     const py = y(lane);
     if (py < TOP - 2 || py > size.h + 4) {

@@ -379,6 +379,8 @@ const fillTable = whileOpen($('st-table'), () => {
     ['', i => ['on its way', 'received', 'lost'][events.state[i]]], ['after', i => events.state[i] === SENT ? '' : millis((events.end[i] - events.sent[i]) / 1e6), true]], rows);
 });
 
+let followedNs = -1;
+
 function frame() {
   if (shown) {
     if (drawnNs !== store.timeNs && store.past) {
@@ -386,10 +388,11 @@ function frame() {
     }
     const width = t1 - t0;
     // For those who want less motion it does not glide: a page is turned.
-    const stays = calm.matches && !store.past && store.timeNs >= t1 && store.timeNs < t1 + width;
-    if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused) && store.timeNs > 0 && !stays) {
+    const stays = calm.matches && !store.past && !store.clock.paused && store.timeNs >= t1 && store.timeNs < t1 + width;
+    if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused || followedNs !== store.timeNs) && store.timeNs > 0 && !stays) {
       t1 = store.past ? store.timeNs + .4 * width : store.timeNs;
       t0 = t1 - width;
+      followedNs = store.timeNs;
       dirty = true;
     }
     resize();

@@ -115,7 +115,7 @@ export function choose(id) {
   store.message = id;
   look({ trace: id });
   const item = live.items.get(id);
-  followed = item ? { ...item, hops: new Map(), there: thereAt(item.publishedNs), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, forgotten: false, nextMs: 0 } : null;
+  followed = item ? { ...item, hops: new Map(), there: thereAt(item), begun: performance.now(), newsMs: performance.now(), had: -1, quick: false, over: false, forgotten: false, nextMs: 0 } : null;
   draw();
   changed('spread', 'message');
   if (item) {
@@ -123,8 +123,11 @@ export function choose(id) {
   }
 }
 
-/** Those who have died since were there, too. */
-const thereAt = timeNs => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > timeNs).map(([number]) => number)]);
+/** Those who have died since were there, too, and those who have come since were not. */
+const thereAt = item => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > item.publishedNs).map(([number]) => number)].filter(number => number <= item.last));
+
+/** Whether a peer was there when the chosen message was published. */
+export const isFor = number => followed.there.has(number);
 
 export function stop() {
   choose(null);

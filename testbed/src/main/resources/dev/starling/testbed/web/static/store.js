@@ -57,12 +57,12 @@ export function take(event) {
   takeLinks(event, what);
   takeCut(event, what);
   for (const row of event.items ?? []) {
-    const [id, from, text, publishedNs, delivered, of, p50, p95, max, later] = row;
+    const [id, from, text, publishedNs, delivered, of, p50, p95, max, later, last] = row;
     if (!live.items.has(id)) {
       what.add('published');
     }
     live.items.delete(id);
-    live.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max, later });
+    live.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max, later, last });
     what.add('items');
   }
   while (live.items.size > 64) {
@@ -114,14 +114,12 @@ function takeLinks(event, what) {
   }
 }
 
-/** What was asked for, with the time at which it began; a refusal takes it back. */
+/** What was asked for, with the time at which it began; a refusal takes it back, and giving up the waiting does not. */
 function takeControls(event) {
-  for (const [timeNs, command, ok] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
+  for (const [timeNs, command, ok, text] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
     if (ok === undefined) {
-      if (!live.controls.some(each => each.timeNs === timeNs && each.command === command)) {
-        live.controls.push({ timeNs, command, ok: true });
-      }
-    } else if (!ok) {
+      live.controls.push({ timeNs, command, ok: true });
+    } else if (!ok && !text.startsWith('given up')) {
       const asked = live.controls.findLast(each => each.command === command);
       if (asked) {
         asked.ok = false;

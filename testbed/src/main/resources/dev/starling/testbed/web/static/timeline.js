@@ -21,8 +21,11 @@ let opened = false; // Whether the time that the page's address names has been g
 /** Where the line ends: it grows with the run, and stands still while an earlier moment is shown. */
 const end = () => store.past && known() ? known()[1] : live.timeNs;
 
+/** Where it begins: what the page has read stays, though the testbed forgets it. */
+const start = () => store.past && known() ? known()[0] : live.sinceNs;
+
 /** Shows that time; reads the log first, where it has not been read that far. */
-export async function goTo(timeNs) {
+export async function goTo(timeNs, keepMessage = false) {
   wanted = timeNs;
   if (!store.past || timeNs > end()) {
     $('tl-time').textContent = 'reading …';
@@ -36,16 +39,18 @@ export async function goTo(timeNs) {
       return;
     }
   }
-  at(wanted);
+  at(wanted, keepMessage);
   remember();
 }
 
-function at(timeNs) {
+function at(timeNs, keepMessage = false) {
   const [first, last] = known();
   const time = Math.max(first, Math.min(last, timeNs));
   travel(time);
   toldMs = performance.now();
-  follow(time);
+  if (!keepMessage) {
+    follow(time);
+  }
   show();
 }
 
@@ -77,6 +82,7 @@ export function now() {
 export function play() {
   if (playing) {
     playing = null;
+    document.body.classList.remove('playing');
     // Counts and texts follow the time only now and then while it plays.
     at(store.timeNs);
     remember();
@@ -137,7 +143,7 @@ function marks() {
   const asked = live.controls.filter(control => control.ok && !/^(publish|step|speed|pause|resume)\b/.test(control.command))
     .map(({ timeNs, command }) => ({ timeNs, text: command, colour: HEALING.test(command) ? 'good' : FAULTS.test(command) ? 'bad' : 'dim' }));
   const published = [...live.items.values()].map(item => ({ timeNs: item.publishedNs, text: `publish ${item.from} ${item.text}`, colour: 'warm', item }));
-  return [...asked, ...published].filter(mark => mark.timeNs >= live.sinceNs).sort((a, b) => a.timeNs - b.timeNs);
+  return [...asked, ...published].filter(mark => mark.timeNs >= start()).sort((a, b) => a.timeNs - b.timeNs);
 }
 
 /** Goes to the mark before or behind the time that is shown. */
@@ -166,7 +172,7 @@ function drawMarks() {
   const box = $('tl-marks');
   const width = box.clientWidth;
   const all = marks();
-  const span = Math.max(1, end() - live.sinceNs);
+  const span = Math.max(1, end() - start());
   const key = `${width} ${all.length} ${Math.round(span / 2e8)} ${document.documentElement.dataset.theme}`;
   if (key === drawnKey || !width) {
     return;
@@ -175,7 +181,7 @@ function drawMarks() {
   const svg = d3.select(box).selectAll('svg').data([0]).join('svg').attr('width', width).attr('height', 16);
   svg.selectAll('path').data(all).join('path')
     .attr('d', mark => mark.item ? 'M-5 3H5L0 13Z' : 'M-1.5 1H1.5V15H-1.5Z').attr('fill', mark => colour(mark.colour))
-    .attr('transform', mark => `translate(${9 + (width - 18) * (mark.timeNs - live.sinceNs) / span} 0)`)
+    .attr('transform', mark => `translate(${9 + (width - 18) * (mark.timeNs - start()) / span} 0)`)
     .on('click', (event, mark) => visit(mark))
     .selectAll('title').data(mark => [mark]).join('title').text(mark => `${seconds(mark.timeNs)} ${mark.text}`);
 }
@@ -186,13 +192,14 @@ function say() {
   const time = store.timeNs;
   $('tl-time').textContent = store.past ? seconds(time) : 'now';
   $('time').textContent = seconds(time);
-  slider.value = String((time - live.sinceNs) / Math.max(1, end() - live.sinceNs));
+  slider.value = String((time - start()) / Math.max(1, end() - start()));
   slider.setAttribute('aria-valuetext', store.past ? seconds(time) : 'now');
 }
 
 function show() {
   say();
   document.body.classList.toggle('past', store.past);
+  document.body.classList.toggle('playing', playing !== null);
   $('tl-now').disabled = !store.past;
   $('tl-play').textContent = playing ? '❚❚' : '▶';
   $('tl-play').setAttribute('aria-label', playing ? 'Stop playing' : 'Play again');
@@ -202,7 +209,7 @@ function show() {
 slider.addEventListener('input', () => {
   playing = null;
   const share = Number(slider.value);
-  const time = live.sinceNs + share * (end() - live.sinceNs);
+  const time = start() + share * (end() - start());
   if (share > .998) {
     now();
   } else if (store.past) {
@@ -229,7 +236,7 @@ export function open() {
   const time = Math.round(Number(looked.time) * 1e9);
   opened = true;
   if (looked.time && time >= live.sinceNs && time <= live.timeNs) {
-    goTo(time);
+    goTo(time, Boolean(looked.trace));
   } else if (looked.time) {
     look({ time: null });
   }

@@ -14,13 +14,16 @@ let shown = false;
 let timer;
 let drawnWith; // How many had the chosen message when its way was asked for.
 let openedMs = 0;
+let found = []; // All traces that the search has found, and the spans of the chosen one.
+let allSpans = [];
+let listed = 0;
+let spansDrawn = 0;
 
 async function refresh() {
   try {
-    const { traces } = await get('/api/traces?search=' + encodeURIComponent($('tr-search').value.trim()));
-    const [messages, folded] = sorted(traces);
-    list(messages, folded);
-    $('tr-status').textContent = [`${messages.length} traces`, ...folded.map(count)].join(', ');
+    found = (await get('/api/traces?search=' + encodeURIComponent($('tr-search').value.trim()))).traces;
+    const traces = begun();
+    const messages = listBegun();
     if (store.message !== null && chosen !== store.message) {
       open(store.message);
     } else if (chosen == null && traces.length) {
@@ -28,6 +31,41 @@ async function refresh() {
     }
   } catch (problem) {
     $('tr-status').textContent = problem.message;
+  }
+}
+
+/** Those that had begun at the time that is shown. */
+const begun = () => found.filter(([, , startNs]) => !store.past || startNs <= store.timeNs);
+
+function listBegun() {
+  const [messages, folded] = sorted(begun());
+  listed = begun().length;
+  list(messages, folded);
+  $('tr-status').textContent = [`${messages.length} traces`, ...folded.map(count)].join(', ');
+  return messages;
+}
+
+/** What had ended at the time that is shown, and so much of what it is part of. */
+function spansSoFar() {
+  if (!store.past) {
+    return allSpans;
+  }
+  const byId = new Map(allSpans.map(span => [span.id, span]));
+  const kept = new Set();
+  for (const span of allSpans.filter(each => each.startNs + (byId.has(each.parent) ? each.durationNs : 0) <= store.timeNs)) {
+    for (let each = span; each && !kept.has(each); each = byId.get(each.parent)) {
+      kept.add(each);
+    }
+  }
+  return allSpans.filter(span => kept.has(span)).map(span => ({ ...span, durationNs: Math.max(0, Math.min(span.durationNs, store.timeNs - span.startNs)) }));
+}
+
+function drawSoFar(spans = spansSoFar()) {
+  spansDrawn = spans.length;
+  if (spans.length) {
+    draw(spans);
+  } else {
+    $('tr-detail').replaceChildren(element('p', 'At this time it had not begun.', 'empty'));
   }
 }
 
@@ -70,8 +108,10 @@ async function open(id) {
   openedMs = performance.now();
   document.querySelectorAll('#tr-list button').forEach(button => button.setAttribute('aria-pressed', String(button.dataset.trace === id)));
   try {
-    draw((await get('/api/trace/' + encodeURIComponent(id))).spans);
+    allSpans = (await get('/api/trace/' + encodeURIComponent(id))).spans;
+    drawSoFar();
   } catch (problem) {
+    allSpans = [];
     $('tr-detail').replaceChildren(element('p', problem.message, 'empty'));
   }
 }
@@ -182,6 +222,13 @@ export function visible(now) {
 onChange((what, messages, obeyed) => {
   if (what.has('all')) {
     chosen = null;
+    found = allSpans = [];
+  }
+  if (shown && what.has('past') && begun().length !== listed) {
+    listBegun();
+  }
+  if (shown && allSpans.length && (what.has('theme') || what.has('past') && spansSoFar().length !== spansDrawn)) {
+    drawSoFar();
   }
   if (shown && what.has('message') && store.message !== null && store.message !== chosen) {
     open(store.message);
