@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ final class MessageTrees implements TraceSource {
 
     private final ObservationLog log;
     private final Map<Integer, Deque<Came>> latest = new HashMap<>();
-    private final Map<Integer, LinkedHashMap<String, Came>> firsts = new HashMap<>();
+    private final Map<Integer, SequencedMap<String, Came>> firsts = new HashMap<>();
     /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
     private final Deque<Early> early = new ArrayDeque<>();
 
@@ -181,7 +182,7 @@ final class MessageTrees implements TraceSource {
         last.addFirst(came);
         Tree tree = trees.get(item);
         if (!item.isEmpty() && (tree == null || !tree.hops.containsKey(each.to()))) {
-            LinkedHashMap<String, Came> its = firstsOf(each.to());
+            SequencedMap<String, Came> its = firstsOf(each.to());
             its.putIfAbsent(item, came);
             if (its.size() > FIRSTS_MAX) {
                 its.pollFirstEntry();
@@ -189,7 +190,7 @@ final class MessageTrees implements TraceSource {
         }
     }
 
-    private LinkedHashMap<String, Came> firstsOf(int peer) {
+    private SequencedMap<String, Came> firstsOf(int peer) {
         return firsts.computeIfAbsent(peer, to -> new LinkedHashMap<>());
     }
 
