@@ -38,7 +38,9 @@ final class OverlayTurn {
                 job.show(stage);
                 page.show(stage);
                 typed.turnTo(live::ask);
-                job.start();
+                if (!job.start()) {
+                    stage.refused("the start", "not all peers were ready and linked");
+                }
                 progress.clear();
                 console.note(scenario.name() + ": " + scenario.about());
                 live.run(

@@ -330,9 +330,8 @@ public final class TestbedCommand extends CliCommand {
             int exitCode = ExitCode.DONE;
             for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
                 exitCode = run(console, next.get(), stop, progress, page, typed);
-                if (record != null && page.wantsNext()) {
-                    console.note(record + " has the run until here; those that the page begins are given by its Share");
-                    record = null;
+                if (page.wantsNext()) {
+                    keepFiles(console);
                 }
                 for (Optional<OverlayScenario> overlay = page.nextOverlay();
                         overlay.isPresent();
@@ -344,6 +343,15 @@ public final class TestbedCommand extends CliCommand {
         } finally {
             progress.clear();
         }
+    }
+
+    /** The next run would write over them. */
+    private void keepFiles(Console console) {
+        if (record != null) {
+            console.note(record + " has the run until here; those that the page begins are given by its Share");
+            record = null;
+        }
+        tracing.endFile().ifPresent(file -> console.note(file + " has the spans until here, and gets no more"));
     }
 
     /** Over UDP each peer has two; over streams each has one to listen, and each link one at either end. */
@@ -379,7 +387,7 @@ public final class TestbedCommand extends CliCommand {
             progress.clear();
             tell(console, job, received);
             MainJob.Summary summary = job.summary();
-            boolean played = page.scenario().isPresent();
+            boolean played = !page.isFresh();
             if (!played) {
                 summary(console, summary);
             }

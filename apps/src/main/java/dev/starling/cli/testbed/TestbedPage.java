@@ -173,7 +173,7 @@ final class TestbedPage implements AutoCloseable, Runs {
             controls.add(new Moment(time, control));
         } else if (!overflown) {
             overflown = true;
-            console.note("the page shares the first " + RunPlan.CONTROLS_MAX + " controls of a run; --record has all");
+            console.note("the page shares the first " + RunPlan.CONTROLS_MAX + " controls of a run, and no more");
         }
     }
 

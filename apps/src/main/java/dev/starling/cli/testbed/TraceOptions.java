@@ -1,8 +1,5 @@
 package dev.starling.cli.testbed;
 
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
-
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Problems;
@@ -23,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,9 +51,6 @@ final class TraceOptions {
             description = "How many of the traces are recorded, 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
-    /** Further runs, which a page begins, add to the file. */
-    private boolean begun;
-
     TraceOptions() {}
 
     /**
@@ -67,9 +62,7 @@ final class TraceOptions {
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
             try {
-                sinks.add(new JsonLinesExporter(
-                        begun ? Files.newBufferedWriter(file, CREATE, APPEND) : Files.newBufferedWriter(file)));
-                begun = true;
+                sinks.add(new JsonLinesExporter(Files.newBufferedWriter(file)));
             } catch (IOException e) {
                 throw new CommandFailed("cannot write " + file + ": " + Problems.text(e));
             }
@@ -81,6 +74,13 @@ final class TraceOptions {
             sinks.add(new ZipkinExporter(zipkin));
         }
         return JobTraces.of(world, seed, rate, sinks);
+    }
+
+    /** Runs that are opened from now on write to no file; the one that they would have written to. */
+    Optional<Path> endFile() {
+        Optional<Path> last = Optional.ofNullable(file);
+        file = null;
+        return last;
     }
 
     /** {@code key=value,other=value}, percent-encoded, as OpenTelemetry's exporters read it. */

@@ -36,10 +36,10 @@ final class ScenariosTest {
                     name: mine
                     about: Who is left.
                     peers: 5
-                    lasts: 600s
+                    lasts: 120s
                     event:
                       - {at: 1s, do: publish 0 hello, expect: {received: 3}, say: Five are there., see: All have it.}
-                      - {at: 590s, do: kill 4}
+                      - {at: 119s, do: kill 4}
                     checks: {peers: 4}
                     """);
             Chromium.sees(page, "#caption-text", "Five are there. All have it.");
@@ -47,7 +47,7 @@ final class ScenariosTest {
             assertThat(page.locator("#caption-checks .no").count()).isZero();
             assertThat(Axe.findings(page, "a scenario")).isEmpty();
             page.selectOption("#speed", "max");
-            Chromium.sees(page, "#caption-text", "It is over, and not all has held");
+            page.waitForSelector("#caption-text:has-text('It is over, and not all has held')");
             Chromium.sees(page, "#caption-checks", "✓ peers", "✗ step 1, publish 0 hello: expected received 3, not 4");
             assertThat(Files.readString(recording))
                     .as("the recording of the first run")

@@ -52,7 +52,7 @@ final class Obeying {
             }
             case Control.Heal(int one, int other) -> {
                 job.heal(one, other);
-                yield answer("healed", pair(one, other), one + " and " + other + " reach each other again");
+                yield answer("healed", pair(one, other), "no cut lies between " + one + " and " + other + " any more");
             }
             case Control.HealAll() -> {
                 job.healAll();

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * at the end it is judged once. The testbed stays up. {@link #caption} and {@link #verdicts} are for any thread.
  */
 public final class ScenarioPlay {
+    /** As often as a run without a page looks whether a step is done, so that both are the same run at any speed. */
+    private static final Duration LOOK = Duration.ofMillis(50);
+
     private final Scenario scenario;
     private final World world;
     private final MainJob job;
@@ -27,6 +30,7 @@ public final class ScenarioPlay {
     private final Duration begin;
     private final Map<String, Verdict> unmet = new LinkedHashMap<>();
     private int step;
+    private Duration lookAt = Duration.ZERO;
     private @Nullable CompletableFuture<ControlAnswer> answer;
     private volatile String caption = "";
     private volatile @Nullable Map<String, Verdict> verdicts;
@@ -73,7 +77,7 @@ public final class ScenarioPlay {
             }
             // How time passes is for those who watch to say.
             if (!LiveTestbed.aboutTime(event.control()) && !isDone(event)) {
-                return Optional.empty();
+                return Optional.of(lookAt);
             }
         }
         if (isAhead(scenario.lasts())) {
@@ -95,8 +99,13 @@ public final class ScenarioPlay {
         if (answer == null) {
             say(event.say());
             answer = testbed.begin(event.control());
+            lookAt = world.elapsed();
+        }
+        if (lookAt.compareTo(world.elapsed()) > 0) {
+            return false;
         }
         if (!answer.isDone()) {
+            lookAt = world.elapsed().plus(LOOK);
             return false;
         }
         String why = Expectations.unmet(answer.join(), event.expect());

@@ -162,7 +162,8 @@ final class Feed implements AutoCloseable {
         }
         gather();
         Overview now = shown.testbed().overview();
-        byte[] batch = FeedJson.changes(read(), told, now, ledger, samples);
+        byte[] batch = FeedJson.changes(
+                read(), told, now, ledger, samples, shown.testbed().whyNoSnapshot());
         told = now;
         samples.clear();
         readers.removeIf(reader -> !reader.send(batch));

@@ -60,7 +60,8 @@ final class FeedJson {
     }
 
     /** What is different from the picture before. */
-    static byte[] changes(Read read, Overview before, Overview now, Ledger ledger, MessageSamples samples) {
+    static byte[] changes(
+            Read read, Overview before, Overview now, Ledger ledger, MessageSamples samples, String whyNoSnapshot) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
             head(json, read, now);
@@ -91,6 +92,7 @@ final class FeedJson {
                                     flight.sentNs(),
                                     flight.endNs(),
                                     flight.lost() ? 1 : 0)));
+            json.writeStringProperty("whyNoSnapshot", whyNoSnapshot);
             array(json, "obeyed", () -> samples.obeyed().forEach(done -> asked(json, done)));
             array(json, "begun", () -> samples.begun().forEach(begun -> asked(json, begun)));
         });

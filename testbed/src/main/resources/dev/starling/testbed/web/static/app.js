@@ -197,7 +197,7 @@ async function share(file) {
     const text = file ?? (await get('/api/share')).file;
     $('share-file').value = text;
     $('share-link').value = `${location.origin}/#replay=${encode(text)}`;
-    $('share-problem').textContent = !file && text.split('\n').length > SHARED_MAX + 1 ? `These are the first ${SHARED_MAX} controls; --record keeps all.` : '';
+    $('share-problem').textContent = !file && text.split('\n').length > SHARED_MAX + 1 ? `These are the first ${SHARED_MAX} controls only.` : '';
     $('share-what').textContent = store.clock.simulated
       ? 'The file holds how the run began and each control with its time. It replays exactly, event by event: here, on any testbed’s page, or by ./starling testbed replay FILE. The link has no token: it opens in a browser that has been given that of a testbed at this address.'
       : 'The file holds how the run began and each control with its time. Real peers are asked the same at the same times; what the machine and its sockets do may differ.';

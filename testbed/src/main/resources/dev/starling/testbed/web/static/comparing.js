@@ -65,24 +65,30 @@ async function publishAndKeep(text, title) {
 const PAIRS = {
   async loss() {
     const before = live.conditions.loss;
-    await must('loss 0');
-    await publishAndKeep('nothing is lost', 'loss 0 %');
-    await must('loss 30%');
-    await publishAndKeep('three of ten are lost', 'loss 30 %');
-    await must(`loss ${before}`);
+    try {
+      await must('loss 0');
+      await publishAndKeep('nothing is lost', 'loss 0 %');
+      await must('loss 30%');
+      await publishAndKeep('three of ten are lost', 'loss 30 %');
+    } finally {
+      await must(`loss ${before}`);
+    }
   },
   async shape() {
     const before = live.run.topology;
     for (const seed of live.seeds.keys()) {
       await must(`kill seed ${-seed}`); // They would carry it across the ring.
     }
-    await must('topology ring');
-    await wait(3000);
-    await publishAndKeep('around the ring', 'a ring');
-    await must('topology random:3');
-    await wait(3000);
-    await publishAndKeep('through random links', 'random links, 3 each');
-    await must(`topology ${before}`);
+    try {
+      await must('topology ring');
+      await wait(3000);
+      await publishAndKeep('around the ring', 'a ring');
+      await must('topology random:3');
+      await wait(3000);
+      await publishAndKeep('through random links', 'random links, 3 each');
+    } finally {
+      await must(`topology ${before}`);
+    }
   },
   async tree() {
     const peers = Math.max(3, Math.min(100, live.peers.size));

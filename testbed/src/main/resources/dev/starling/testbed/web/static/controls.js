@@ -292,7 +292,7 @@ onChange((what, messages, obeyed, event) => {
     $('a').value = store.a;
     $('b').value = store.b;
   }
-  if (what.has('all') || what.has('ended')) {
+  if (what.has('all') || what.has('ended') || what.has('offers')) {
     offer();
   }
   if (what.has('all')) {

@@ -206,7 +206,8 @@ export function begin(shows) {
     const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
     if (step) {
       event.preventDefault();
-      stopAt((past?.timeMs ?? span()[1]) + step * 100 * Number($('tl-speed').value));
+      const timeMs = (past?.timeMs ?? span()[1]) + step * 100 * Number($('tl-speed').value);
+      timeMs >= span()[1] ? toNow() : stopAt(timeMs);
     }
   });
   $('tl-play').addEventListener('click', play);

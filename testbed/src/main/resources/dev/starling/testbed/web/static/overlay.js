@@ -49,7 +49,7 @@ function shown() {
   const at = slow ? (performance.now() - slow.since) / SLOWNESS : 0;
   if (!slow || at > length + 100) {
     // A lookup says when it is done; a message or a search is when its round is.
-    const round = searching() ? null : timeline.lastRound();
+    const round = searching() || timeline.lastRound()?.overlay !== now.overlay ? null : timeline.lastRound();
     const next = round ? within(round, current) : searching() && current()?.done ? current() : null;
     if (next && (round ? round !== slow?.round : next.steps.length && next !== slow?.walk)) {
       slow = { walk: next, round, since: performance.now() };

@@ -100,7 +100,7 @@ onChange((what, messages, obeyed) => {
   if (shown && what.has('past') && taken().length !== listed) {
     draw();
   }
-  if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
+  if (shown && (what.has('all') || what.has('offers') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
     refresh();
   }
 });

@@ -79,6 +79,10 @@ export function take(event) {
 
 /** Whoever changed it, here or in the terminal, the page says what applies now. */
 function takeConditions(event, what) {
+  if (event.whyNoSnapshot && !live.run.whyNoSnapshot) {
+    live.run.whyNoSnapshot = event.whyNoSnapshot;
+    what.add('offers');
+  }
   const topology = event.conditions?.topology;
   live.conditions = event.conditions ?? live.conditions;
   if (topology && topology !== live.run.topology) {
