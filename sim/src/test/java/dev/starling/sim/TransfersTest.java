@@ -219,6 +219,32 @@ class TransfersTest {
         }
     }
 
+    /** The first is slow, and comes when the second has gone. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 5, 40, 300})
+    void one_peer_may_take_a_thing_and_refuse_it_at_once(long apartMs) {
+        Film film = new Film();
+        Disk disk = new Disk();
+        Peer receiver = open();
+        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(9)))) {
+            Code code = sending.code();
+            world.spawn("who takes", () -> {
+                try (Getting getting = Transfers.on(receiver).get(code, TransfersTest::set)) {
+                    getting.offered();
+                    world.sleep(Duration.ofSeconds(6));
+                    getting.take(disk);
+                }
+            });
+            world.run(Duration.ofMillis(100 + apartMs));
+            try (Getting getting = Transfers.on(receiver).get(code, TransfersTest::set)) {
+                getting.offered();
+                getting.refuse("once will do");
+            }
+            world.run(Duration.ofSeconds(15));
+            isThere(film, disk);
+        }
+    }
+
     @Test
     void a_text_is_there_at_once() {
         try (Sending sending = Transfers.on(open()).send("under the mat", TransfersTest::set);
