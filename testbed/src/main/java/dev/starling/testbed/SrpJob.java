@@ -505,8 +505,8 @@ public final class SrpJob implements MainJob {
                         .filter(link -> !link.indexed())
                         // Each peer finds out by itself that a link is gone, which takes half a minute.
                         .filter(link -> net.number(link.peerId())
-                                .filter(other -> net.cuts().apart(member.number, other))
-                                .isEmpty())
+                                .filter(other -> !net.cuts().apart(member.number, other))
+                                .isPresent())
                         .count(),
                 member.received.get(),
                 status.cachePackets());

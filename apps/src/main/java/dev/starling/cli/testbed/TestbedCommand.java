@@ -365,13 +365,15 @@ public final class TestbedCommand extends CliCommand {
             Console console, Recording file, Stop stop, Progress progress, TestbedPage page, TestbedConsole typed) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
         page.watch(log);
+        double traceRate = page.traceRate(tracing.rate());
         MainJob.Settings settings = file.settings();
         try (World world = open(console, file);
                 RecordingFile recording = RecordingFile.open(record);
-                JobTraces traces = tracing.open(shell(), world, file.seed());
+                JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
                 MainJob job = MainJob.of(
                         world, settings, ScenarioTelling.watched(progress, stop), traces, once ? Watch.NONE : log)) {
-            recording.line(Recording.head(file.simulated(), settings, file.links()));
+            recording.line(
+                    Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
             Duration began = world.elapsed();
             boolean started = job.start();
             if (!started) {

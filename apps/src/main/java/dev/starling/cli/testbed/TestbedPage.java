@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,11 @@ final class TestbedPage implements AutoCloseable, Runs {
     private @Nullable ScenarioWatch watch;
     private @Nullable LiveTestbed shown;
     private @Nullable ScenarioPlay play;
-    private boolean nextIsReplay;
-    private boolean replayed;
+    /** Of the recording that is replayed next, and of the one that is now; empty for other runs. */
+    private OptionalDouble nextReplayRate = OptionalDouble.empty();
+
+    private OptionalDouble replayRate = OptionalDouble.empty();
+    private double traceRate = 1;
     private boolean overflown;
 
     private TestbedPage(Console console, boolean wanted, int port) {
@@ -78,8 +82,8 @@ final class TestbedPage implements AutoCloseable, Runs {
     synchronized void watch(ObservationLog log) {
         scenario = nextScenario;
         nextScenario = null;
-        replayed = nextIsReplay;
-        nextIsReplay = false;
+        replayRate = nextReplayRate;
+        nextReplayRate = OptionalDouble.empty();
         shown = null;
         play = null;
         watch = scenario == null ? null : new ScenarioWatch(scenario, log);
@@ -97,9 +101,15 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
+    /** How many of its traces the run records that is about to begin: as its recording or scenario would, otherwise as asked. */
+    synchronized double traceRate(double asked) {
+        traceRate = replayRate.orElse(scenario == null ? asked : 1);
+        return traceRate;
+    }
+
     /** Whether nothing says what is to happen in this run: neither a recording nor a scenario. */
     synchronized boolean isFresh() {
-        return scenario == null && !replayed;
+        return scenario == null && replayRate.isEmpty();
     }
 
     /** A run begins; what is asked for from now on belongs to it. */
@@ -196,14 +206,18 @@ final class TestbedPage implements AutoCloseable, Runs {
 
     /** As --record writes it, so that testbed replay takes it as well. */
     private String recording(Recording file) {
-        return Recording.text(file.simulated(), file.settings(), file.links(), controls);
+        return Recording.withTraceRate(
+                Recording.text(file.simulated(), file.settings(), file.links(), controls), traceRate);
     }
 
     @Override
     public synchronized Optional<String> replay(String file) {
         try {
-            want(Recording.parse(Recording.whole(file.lines().toList())));
-            nextIsReplay = true;
+            List<String> lines = Recording.whole(file.lines().toList());
+            Recording parsed = Recording.parse(lines);
+            double rate = Recording.traceRate(lines);
+            want(parsed);
+            nextReplayRate = OptionalDouble.of(rate);
             return Optional.empty();
         } catch (IllegalArgumentException | CommandFailed e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -226,7 +240,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
         next = file;
         nextScenario = null;
-        nextIsReplay = false;
+        nextReplayRate = OptionalDouble.empty();
     }
 
     @Override
@@ -300,7 +314,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     public synchronized Optional<String> again(long seed) {
         next = Objects.requireNonNull(current, "asked before a run was shown").from(seed);
         nextScenario = null;
-        nextIsReplay = false;
+        nextReplayRate = OptionalDouble.empty();
         return Optional.empty();
     }
 

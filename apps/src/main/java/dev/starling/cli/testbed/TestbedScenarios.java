@@ -280,6 +280,7 @@ final class TestbedScenarios {
 
     int replay(String name) {
         Recording recording;
+        double traceRate;
         try {
             List<String> lines = file(name).lines().toList();
             if (!lines.isEmpty() && !lines.getFirst().stripLeading().startsWith("{")) {
@@ -287,6 +288,7 @@ final class TestbedScenarios {
             }
             List<String> whole = Recording.whole(lines);
             recording = Recording.parse(whole);
+            traceRate = Recording.traceRate(whole);
             if (whole.size() < lines.size()) {
                 console.note("the last line of " + name + " was cut off; what came before is replayed");
             }
@@ -299,6 +301,7 @@ final class TestbedScenarios {
                         recording.simulated() ? ScenarioRun.world(recording.seed(), recording.links()) : sockets()) {
             Replay.Result result = Replay.run(
                     recording,
+                    traceRate,
                     world,
                     new ObservationLog(1),
                     telling.watched(),

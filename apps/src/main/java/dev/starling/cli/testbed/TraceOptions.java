@@ -58,7 +58,7 @@ final class TraceOptions {
      *
      * @throws CommandFailed when the file cannot be written
      */
-    JobTraces open(Shell shell, World world, long seed) {
+    JobTraces open(Shell shell, World world, long seed, double share) {
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
             try {
@@ -73,7 +73,11 @@ final class TraceOptions {
         if (zipkin != null) {
             sinks.add(new ZipkinExporter(zipkin));
         }
-        return JobTraces.of(world, seed, rate, sinks);
+        return JobTraces.of(world, seed, share, sinks);
+    }
+
+    double rate() {
+        return rate;
     }
 
     /** Runs that are opened from now on write to no file; the one that they would have written to. */

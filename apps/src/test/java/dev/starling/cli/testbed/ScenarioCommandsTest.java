@@ -116,6 +116,26 @@ class ScenarioCommandsTest {
     }
 
     @Test
+    void a_run_that_records_some_of_its_traces_replays_exactly() {
+        String file = folder.resolve("run.jsonl").toString();
+        new Cli()
+                .call(
+                        "testbed",
+                        "--simulated",
+                        "--once",
+                        "--peers",
+                        "6",
+                        "--transport",
+                        "tcp",
+                        "--trace-rate",
+                        "0.1",
+                        "--record",
+                        file);
+        Result again = new Cli().call("testbed", "replay", file, "--json");
+        assertThat(again.lines().getLast()).as(again.err()).contains("\"exact\":true");
+    }
+
+    @Test
     void a_recording_that_is_ended_by_ctrl_c_has_its_end() throws Exception {
         Path file = folder.resolve("run.jsonl");
         Running up = new Cli()

@@ -96,6 +96,25 @@ final class HallTest {
     }
 
     @Test
+    void a_ring_is_slower_by_its_hops_and_not_by_waiting_for_repair() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(16, "full", 3)) {
+            Page page = open(chromium, testbed);
+            page.setDefaultTimeout(120_000);
+            page.click("#compare");
+            page.click("#compare-shape");
+            page.waitForURL("**/compare.html");
+            Chromium.sees(page, "#numbers", "15 of 1515 of 15");
+            Chromium.screenshot(page, "compare-ring");
+            String last = page.locator("#numbers tr:has-text('the last after') .n")
+                    .first()
+                    .textContent();
+            assertThat(Double.parseDouble(last.replace(" ms", ""))).isLessThan(2000);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void a_flood_and_a_tree_stand_side_by_side_at_one_press() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(16, "random:3", 3)) {

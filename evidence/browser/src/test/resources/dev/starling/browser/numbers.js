@@ -78,7 +78,7 @@ async () => {
       const { spans, deepest } = await way(id);
       // A way is as long as the last one has waited, and leads to all who have it and the seeds between them.
       const there = 1 + delivered + spans.filter(span => span.peer < 0).length;
-      return [['trace', `${ms(durationNs / 1e6)} · ${count} spans · ${peers} peers`], ['waterfall', `${there} spans on ${there} peers in ${ms(max)}; ${deepest} hops deep`]];
+      return [['trace', `${ms(durationNs / 1e6)} · ${count} spans · ${peers} peers`], ['waterfall', `${there} spans on ${there} peers in ${ms(max)}; ${deepest} hop${deepest === 1 ? '' : 's'} deep`]];
     },
     async snapshots() {
       const [{ id, initiator, startNs, endNs, found, expected, processes, channels }] = (await get('/api/snapshots')).snapshots;

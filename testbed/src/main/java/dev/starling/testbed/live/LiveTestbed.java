@@ -132,6 +132,11 @@ public final class LiveTestbed {
         return obeying.snapshots();
     }
 
+    /** The peers that there were when one of the latest snapshots began, whether it has reached them or not. */
+    public List<Integer> thereAt(TakenSnapshot taken) {
+        return obeying.thereAt(taken);
+    }
+
     /** A picture painted after all that was asked before, for a reader that asks once. */
     public CompletableFuture<Overview> fresh() {
         return ask(same -> {

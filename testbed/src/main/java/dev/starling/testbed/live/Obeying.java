@@ -8,6 +8,7 @@ import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.Topology;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ final class Obeying {
     private static final int SNAPSHOTS_MAX = 20;
 
     private final ArrayDeque<TakenSnapshot> snapshots = new ArrayDeque<>();
+    private final IdentityHashMap<TakenSnapshot, List<Integer>> thereAt = new IdentityHashMap<>();
     private final World world;
     private final MainJob job;
 
@@ -124,20 +126,26 @@ final class Obeying {
     }
 
     private ControlAnswer snapshot(int initiator) {
+        List<Integer> there = job.numbers();
         Optional<SnapshotResult> taken = job.snapshot(initiator);
         if (taken.isEmpty()) {
             throw new IllegalArgumentException(
                     job.whyNoSnapshot().orElse("no snapshot: it was not over in time, as when something is cut"));
         }
-        remember(new TakenSnapshot(initiator, taken.get()));
-        return SnapshotAnswer.of(initiator, taken.get(), job.numbers().size());
+        remember(new TakenSnapshot(initiator, taken.get()), there);
+        return SnapshotAnswer.of(initiator, taken.get(), there.size());
     }
 
-    private synchronized void remember(TakenSnapshot taken) {
+    private synchronized void remember(TakenSnapshot taken, List<Integer> there) {
         snapshots.addFirst(taken);
+        thereAt.put(taken, there);
         if (snapshots.size() > SNAPSHOTS_MAX) {
-            snapshots.removeLast();
+            thereAt.remove(snapshots.removeLast());
         }
+    }
+
+    synchronized List<Integer> thereAt(TakenSnapshot taken) {
+        return thereAt.getOrDefault(taken, List.of());
     }
 
     /** The latest ones, newest first. */
@@ -159,7 +167,14 @@ final class Obeying {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topology", topology.toString());
         fields.put("links", links);
-        return answer("topology", fields, "being linked as " + topology + "; " + links + " links at the moment");
+        boolean datagrams = job.summary().transport().equals(MainJob.Transport.UDP.toString());
+        return answer(
+                "topology",
+                fields,
+                "being linked as " + topology + "; " + links + " links at the moment"
+                        + (datagrams
+                                ? "; for a minute messages may be slow, until peers have found old neighbours gone"
+                                : ""));
     }
 
     private ControlAnswer latency(Duration min, Duration max) {

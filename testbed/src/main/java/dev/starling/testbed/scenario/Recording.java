@@ -68,6 +68,24 @@ public record Recording(
         return node.toString();
     }
 
+    /** A head or a whole recording, of a run that records so many of its traces: those that it does travel with its streams. */
+    public static String withTraceRate(String text, double rate) {
+        return rate == 1 ? text : text.replaceFirst("}", ",\"traceRate\":" + rate + "}");
+    }
+
+    /**
+     * How many of its traces the run of these lines has recorded.
+     *
+     * @throws IllegalArgumentException when that is no share
+     */
+    public static double traceRate(List<String> lines) {
+        JsonNode rate = node(lines, 0).path("traceRate");
+        if (!rate.isMissingNode() && !(rate.isNumber() && rate.asDouble() >= 0 && rate.asDouble() <= 1)) {
+            throw new IllegalArgumentException("the recording's traceRate is 0 to 1, not " + rate);
+        }
+        return rate.asDouble(1);
+    }
+
     /** The line of a control. */
     public static String line(Duration at, Control control) {
         return JSON.createObjectNode()

@@ -2,6 +2,7 @@ package dev.starling.testbed.scenario;
 
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.live.ControlAnswer;
@@ -42,7 +43,20 @@ public final class Replay {
             Progress progress,
             Runnable alive,
             BiConsumer<String, ControlAnswer> told) {
-        try (MainJob job = MainJob.of(world, recording.settings(), progress, log)) {
+        return run(recording, 1, world, log, progress, alive, told);
+    }
+
+    /** The same, of a run that has recorded only so many of its traces: see {@link Recording#traceRate}. */
+    public static Result run(
+            Recording recording,
+            double traceRate,
+            World world,
+            ObservationLog log,
+            Progress progress,
+            Runnable alive,
+            BiConsumer<String, ControlAnswer> told) {
+        try (JobTraces traces = JobTraces.of(world, recording.seed(), traceRate, List.of());
+                MainJob job = MainJob.of(world, recording.settings(), progress, traces, log)) {
             job.start();
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, Double.POSITIVE_INFINITY, (at, control) -> {}).checking(alive);

@@ -9,6 +9,8 @@ import dev.starling.testbed.live.LiveTestbed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The snapshots that were taken of a testbed's banks, as the page shows them. */
 public final class JobSnapshots implements SnapshotSource {
@@ -25,11 +27,11 @@ public final class JobSnapshots implements SnapshotSource {
     @Override
     public List<Snapshot> snapshots() {
         return testbed.snapshots().stream()
-                .map(taken -> shown(taken.initiator(), taken.result()))
+                .map(taken -> shown(taken.initiator(), taken.result(), testbed.thereAt(taken)))
                 .toList();
     }
 
-    private static Snapshot shown(int initiator, SnapshotResult result) {
+    private static Snapshot shown(int initiator, SnapshotResult result, List<Integer> there) {
         SnapshotReport report = result.report();
         long[] after = report.afterNs().values().stream()
                 .mapToLong(Long::longValue)
@@ -56,19 +58,24 @@ public final class JobSnapshots implements SnapshotSource {
                 channels.add(new ChannelState(number(channel.from().text()), peer, (int) channel.count(), amount));
             }
         }
+        Set<Integer> unreached = new TreeSet<>(there);
+        states.forEach(state -> unreached.remove(state.peer()));
+        report.missing().keySet().forEach(name -> unreached.remove(number(name.text())));
+        List<String> missing = new ArrayList<>(missing(report));
+        unreached.forEach(peer -> missing.add("peer-" + peer + " not reached"));
         return new Snapshot(
                 report.id().toString(),
                 initiator,
                 report.startedNs(),
                 report.endedNs(),
-                report.complete(),
+                report.complete() && unreached.isEmpty(),
                 result.consistent(),
                 result.conserved(),
                 SnapshotResult.TOKENS_EACH * report.processes().size(),
                 found,
                 states,
                 channels,
-                missing(report));
+                missing);
     }
 
     private static long amount(List<Bytes> content) {

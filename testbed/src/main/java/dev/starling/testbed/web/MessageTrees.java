@@ -4,6 +4,7 @@ import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -40,9 +41,10 @@ final class MessageTrees implements TraceSource {
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
     /** How often each item was sent, the one that was sent last at the end. */
-    private final LinkedHashMap<String, Integer> copies = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<String, Copies> copies = new LinkedHashMap<>(16, 0.75f, true);
 
     private final ObservationLog log;
+    private final Map<Integer, Long> upNs = new HashMap<>();
     private final Map<Integer, Deque<Came>> latest = new HashMap<>();
     private final Map<Integer, SequencedMap<String, Came>> firsts = new HashMap<>();
     /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
@@ -68,12 +70,20 @@ final class MessageTrees implements TraceSource {
     /** A hop: the message, and when the item was given to the application. */
     private record Hop(int from, String kind, long sentNs, long receivedNs, long deliveredNs) {}
 
+    private static final class Copies {
+        int sent;
+        int lost;
+    }
+
     /** What is known of one item. */
     private static final class Tree {
         final Observation.Published published;
         final Map<Integer, Hop> hops = new LinkedHashMap<>();
         long lastNs;
         int copies;
+        int lost;
+        /** Those of its hops who were not there when it was published. */
+        final BitSet later = new BitSet();
 
         Tree(Observation.Published published) {
             this.published = published;
@@ -92,8 +102,8 @@ final class MessageTrees implements TraceSource {
                         "publish: " + root.text(),
                         root.timeNs(),
                         tree.lastNs - root.timeNs(),
-                        tree.hops.size() + 1,
-                        tree.hops.size() + 1));
+                        tree.hops.size() + 1 - tree.later.cardinality(),
+                        tree.hops.size() + 1 - tree.later.cardinality()));
             }
         }
         return found.size() <= most ? found : found.subList(0, most);
@@ -110,7 +120,10 @@ final class MessageTrees implements TraceSource {
             Tree copy = new Tree(tree.published);
             copy.hops.putAll(tree.hops);
             copy.lastNs = tree.lastNs;
-            copy.copies = copies.getOrDefault(id, 0);
+            Copies counted = copies.getOrDefault(id, new Copies());
+            copy.copies = counted.sent;
+            copy.lost = counted.lost;
+            copy.later.or(tree.later);
             return copy;
         });
     }
@@ -126,7 +139,13 @@ final class MessageTrees implements TraceSource {
                 root.timeNs(),
                 tree.lastNs - root.timeNs(),
                 false,
-                Map.of("text", root.text(), "copies sent", String.valueOf(tree.copies))));
+                Map.of(
+                        "text",
+                        root.text(),
+                        "copies sent",
+                        String.valueOf(tree.copies),
+                        "copies lost",
+                        String.valueOf(tree.lost))));
         tree.hops.forEach((peer, hop) -> spans.add(new Span(
                 "p" + peer,
                 hop.from == root.peer() || tree.hops.containsKey(hop.from) ? "p" + hop.from : "p" + root.peer(),
@@ -135,12 +154,18 @@ final class MessageTrees implements TraceSource {
                 hop.sentNs,
                 hop.deliveredNs - hop.sentNs,
                 false,
-                Map.of(
-                        "on its way",
-                        millis(hop.receivedNs - hop.sentNs),
-                        "until given",
-                        millis(hop.deliveredNs - hop.receivedNs)))));
+                attributes(hop, peer >= 0 && tree.later.get(peer)))));
         return spans;
+    }
+
+    private static Map<String, String> attributes(Hop hop, boolean later) {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put("on its way", millis(hop.receivedNs - hop.sentNs));
+        all.put("until given", millis(hop.deliveredNs - hop.receivedNs));
+        if (later) {
+            all.put("came later", "yes");
+        }
+        return all;
     }
 
     private static String millis(long ns) {
@@ -150,10 +175,7 @@ final class MessageTrees implements TraceSource {
     private synchronized void saw(Observation observation) {
         if (observation instanceof Observation.Sent sent && CARRIERS.contains(sent.kind())) {
             sentNs.put(sent.message(), sent.timeNs());
-            log.itemOf(sent.message()).ifPresent(item -> copies.merge(item, 1, Integer::sum));
-            if (copies.size() > EARLY_MAX) {
-                copies.pollFirstEntry();
-            }
+            log.itemOf(sent.message()).ifPresent(item -> copiesOf(item).sent++);
             if (sentNs.size() > UNDER_WAY_MAX) {
                 sentNs.pollFirstEntry();
             }
@@ -161,14 +183,25 @@ final class MessageTrees implements TraceSource {
             received(each);
         } else if (observation instanceof Observation.Lost lost) {
             sentNs.remove(lost.message());
+            log.itemOf(lost.message()).ifPresent(item -> copiesOf(item).lost++);
+        } else if (observation instanceof Observation.PeerUp up) {
+            upNs.put(up.peer(), up.timeNs());
         } else if (observation instanceof Observation.PeerDown down) {
             latest.remove(down.peer());
             firsts.remove(down.peer());
+            upNs.remove(down.peer());
         } else if (observation instanceof Observation.Published published) {
             published(published);
         } else if (observation instanceof Observation.Delivered delivered) {
             delivered(delivered, cameTo(delivered.peer()));
         }
+    }
+
+    private Copies copiesOf(String item) {
+        if (copies.size() > EARLY_MAX) {
+            copies.pollFirstEntry();
+        }
+        return copies.computeIfAbsent(item, any -> new Copies());
     }
 
     private void received(Observation.Received each) {
@@ -239,7 +272,11 @@ final class MessageTrees implements TraceSource {
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
         firstsOf(peer).remove(tree.published.item());
-        tree.lastNs = Math.max(tree.lastNs, timeNs);
+        if (peer >= 0 && upNs.getOrDefault(peer, 0L) > tree.published.timeNs()) {
+            tree.later.set(peer);
+        } else if (peer >= 0) {
+            tree.lastNs = Math.max(tree.lastNs, timeNs);
+        }
         if (came.from < 0) {
             Came relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
             hop(tree, came.from, relayed == null ? came.sentNs : relayed.timeNs, cameTo(came.from));

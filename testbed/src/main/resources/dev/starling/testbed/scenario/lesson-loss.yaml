@@ -11,7 +11,7 @@ event:
     do: publish 0 all is well
     press: Let peer 0 speak
     say: What peers say to each other travels in datagrams, small parcels that nobody promises to deliver. First as it should be, nothing is lost.
-    see: Everybody had it after a few hops. How long that took stands beside the picture; remember it.
+    see: Everybody had it after a few hops; how long that took stands beside the picture. The two diamonds are seeds, servers that let newcomers in and pass messages on, too.
   - at: 6s
     do: loss 30%
     press: Lose three of ten
@@ -23,7 +23,7 @@ event:
     say: The same again. Will anybody miss it? The dots called SYNC are notes by which neighbours compare what they have.
     see: >-
       Copies were lost, and still everybody has it, or soon will: each peer has asked three neighbours to send it everything, and one copy is enough.
-      Compare how long it took. About as long as before? Then a copy came through to each. Seconds? Then somebody lost all three, and
+      Without loss it took a fraction of a second. Still less than a second? Then a copy came through to each, if by a longer way. Seconds? Then somebody lost all three, and
       got it when it compared notes.
   - at: 14s
     do: loss 0

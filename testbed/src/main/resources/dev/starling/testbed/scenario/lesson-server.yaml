@@ -12,7 +12,7 @@ event:
     say: >-
       These peers have songs for each other. Who has which, only the server in the middle knows: whoever looks for one asks it, and it
       names somebody. Every two seconds ten of them look for a song. One more peer comes in.
-    see: It told the server what it has. Each search is one question to the middle and one name in return. Nothing could be simpler.
+    see: It told the server what it has. Watch the next round. Each search is one question to the middle, and in return a message for each who has the song. Nothing could be simpler.
   - round: 4
     do: kill server
     press: Switch the server off
@@ -32,6 +32,6 @@ event:
     press: Switch a third off
     say: Whom would one have to switch off now? Try it with a third of them.
     see: >-
-      A song that only they had is gone with them, and such a search gets no answer. All that the others have is still found: there is
+      A song that only they had is gone with them, and such a search gets no answer: the table counts only what can be found. All that the others have is still found: there is
       nobody left whose end would be the end of all.
 checks: {reached-at-last: 1, healed-within: 2}

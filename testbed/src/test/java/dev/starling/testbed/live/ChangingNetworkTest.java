@@ -9,6 +9,8 @@ import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.web.SnapshotSource;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +113,37 @@ class ChangingNetworkTest {
         assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(20));
         testbed.idle(Duration.ofSeconds(30));
         assertThat(job.summary().ok()).isTrue();
+    }
+
+    @Test
+    void a_minute_after_it_has_become_a_ring_a_message_goes_round_without_repair() {
+        begin(MainJob.Transport.UDP, "full", /* banks= */ false);
+        obey("kill seed 1");
+        obey("kill seed 2");
+        obey("topology ring");
+        testbed.idle(Duration.ofMinutes(1));
+        Duration began = world.elapsed();
+        assertThat(obey("publish 0 round").text()).isEqualTo("received by 9 of 9");
+        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void the_dead_have_no_links_that_count() {
+        begin(MainJob.Transport.UDP, "full", /* banks= */ false);
+        obey("topology ring");
+        obey("kill 5");
+        assertThat(job.summary().links()).isEqualTo(job.links().size()).isEqualTo(PEERS - 2);
+    }
+
+    @Test
+    void a_snapshot_of_one_half_names_the_other() {
+        begin(MainJob.Transport.TCP, "full", /* banks= */ true);
+        obey("partition 0-7 | 8-9");
+        testbed.idle(Duration.ofSeconds(1));
+        testbed.obey(ControlText.parse("snapshot 0"));
+        SnapshotSource.Snapshot shown = new JobSnapshots(testbed).snapshots().getFirst();
+        assertThat(shown.complete()).isFalse();
+        assertThat(shown.missing()).containsExactly("peer-8 not reached", "peer-9 not reached");
     }
 
     @Test

@@ -97,6 +97,25 @@ final class MessageTreesTest {
     }
 
     @Test
+    void a_way_is_as_long_as_those_have_waited_who_were_there_and_its_copies_are_counted() {
+        log.saw(new Observation.Published(0, 0, "x", "hello"));
+        passes(0, 1, 1, 10);
+        log.saw(new Observation.Delivered(10, 1, "x"));
+        log.carries(message, "x");
+        log.saw(new Observation.Sent(11, message, 1, 0, "PUBLISH", 10));
+        log.saw(new Observation.Lost(11, message++, 1, 0, "PUBLISH", "lost on the way"));
+        log.saw(new Observation.PeerUp(500, 2, "id", "address", "peer"));
+        passes(1, 2, 900, 910);
+        log.saw(new Observation.Delivered(910, 2, "x"));
+        List<TraceSource.Span> spans = new MessageTrees(log).spans("x").orElseThrow();
+        assertThat(spans.getFirst().durationNs()).isEqualTo(10);
+        assertThat(spans.getFirst().attributes())
+                .containsEntry("copies sent", "3")
+                .containsEntry("copies lost", "1");
+        assertThat(spans.getLast().attributes()).containsKey("came later");
+    }
+
+    @Test
     void one_in_fragments_is_from_whoever_sent_the_last() {
         log.saw(new Observation.Published(0, 0, "x", "long"));
         passes("fragment 1", 0, 1, 1, 10);

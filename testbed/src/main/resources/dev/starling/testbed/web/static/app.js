@@ -151,7 +151,10 @@ onChange(what => {
       store.b = [...store.peers.keys()].find(number => number !== store.a) ?? 1;
     }
     changed('selection');
-    if (looked.peer !== null) {
+    if (looked.peer !== null && looked.view) {
+      store.a = Number(looked.peer); // Its card would cover what the address is about.
+      changed('selection');
+    } else if (looked.peer !== null) {
       network.select(Number(looked.peer));
     }
     if (looked.trace) {

@@ -15,6 +15,7 @@ let playing = null;
 applyTheme(theme());
 
 const millis = value => value >= 100 ? `${value.toFixed(0)} ms` : `${value.toFixed(2)} ms`;
+const short = (text, most) => text.length <= most ? text : text.slice(0, most).replace(/[ ,:]+\S*$/, '') + ' …';
 const last = run => Math.max(0, ...run.hops.map(hop => hop[3]));
 const longest = () => Math.max(.001, ...Object.values(shown).map(({ run }) => last(run)));
 
@@ -122,7 +123,7 @@ function drawCurves(atMs) {
   svg.append('text').attr('x', 52).attr('y', 24).text(width > 600 ? 'who has it; the first moments are stretched' : 'who has it');
   for (const [side, name] of Object.entries(SIDES)) {
     const { run } = shown[side];
-    svg.append('text').attr('x', 52).attr('y', side === 'left' ? 40 : 54).style('fill', colour(name)).text(`— ${side}: ${run.title.slice(0, width > 600 ? 48 : 18)}`);
+    svg.append('text').attr('x', 52).attr('y', side === 'left' ? 40 : 54).style('fill', colour(name)).text(`— ${side}: ${short(run.title, width > 600 ? 40 : 18)}`);
     const times = run.hops.filter(([to]) => to >= 0).map(hop => hop[3]).sort((a, b) => a - b);
     svg.append('path').attr('fill', 'none').attr('stroke', colour(name)).attr('stroke-width', 2.5)
       .attr('d', d3.line().curve(d3.curveStepAfter)([[x(0), y(0)], ...times.map((time, index) => [x(time), y(100 * (index + 1) / Math.max(1, run.of))])]));
@@ -139,6 +140,7 @@ function numberTable() {
   const rows = [
     ['reached', run => `${run.hops.filter(([to]) => to >= 0).length} of ${run.of}`], ['half of them after', run => quantile(run, .5)], ['95 % after', run => quantile(run, .95)],
     ['the last after', run => quantile(run, 1)], ['hops at most', run => Math.max(0, ...run.hops.map(hop => hop[2])) || '–'], ['copies of it that were sent', run => run.messages ?? '–'],
+    ['of these lost', run => run.lost ?? '–'],
   ];
   $('numbers').replaceChildren(table('One message on each side: chance has its part in these', [['what', row => row[0]], ['left', row => row[1](shown.left.run), true], ['right', row => row[1](shown.right.run), true]], rows));
 }

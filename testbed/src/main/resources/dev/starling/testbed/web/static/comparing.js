@@ -4,9 +4,10 @@ import { send } from './controls.js';
 import { toast } from './toast.js';
 import { hops, choose, isFor } from './spread.js';
 import { keep, ofOverlay } from './kept.js';
-import { get } from './api.js';
+import { get, post } from './api.js';
 
 const $ = id => document.getElementById(id);
+const SETTLES_NS = 60e9;
 const LAST_COPIES_MS = 600; // They are sent when the last peer has it.
 
 /** Keeps the message that is followed, with the network as it is now. */
@@ -19,13 +20,14 @@ async function keepChosen(title) {
   const way = hops().filter(hop => hop.to < 0 || isFor(hop.to));
   const trace = await get('/api/trace/' + encodeURIComponent(item.id)).catch(() => null);
   const messages = Number(trace?.spans[0].attributes['copies sent']) || null;
+  const lost = messages && Number(trace.spans[0].attributes['copies lost']);
   const { topology, transport, world } = live.run;
   const loss = Math.round(live.conditions.loss * 1000) / 10;
   keep({
     title: (title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`)
       + (way.some(hop => hop.unsure) ? ' (not all ways were seen: some hops are too few)' : ''),
     text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys(), ...live.seeds.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
-    hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages,
+    hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages, lost,
   });
   return true;
 }
@@ -62,6 +64,24 @@ async function publishAndKeep(text, title) {
   }
 }
 
+/** Over datagrams a peer counts on old neighbours until they have been silent for long. */
+async function settled() {
+  if (live.run.transport !== 'udp') {
+    await wait(3000);
+    return;
+  }
+  toast('A minute passes, until peers have found their old neighbours gone …', true, live.clock.simulated ? 3500 : 60_000);
+  const { simulated, speed } = live.clock;
+  const { generation } = live;
+  const untilNs = live.timeNs + SETTLES_NS;
+  const pace = value => simulated && post('/api/pace', { speed: Number.isFinite(value) ? String(value) : 'max' });
+  await pace(Infinity);
+  while (live.timeNs < untilNs && live.generation === generation && !store.ended) {
+    await wait(100);
+  }
+  await pace(speed);
+}
+
 const PAIRS = {
   async loss() {
     const before = live.conditions.loss;
@@ -81,10 +101,10 @@ const PAIRS = {
     }
     try {
       await must('topology ring');
-      await wait(3000);
+      await settled();
       await publishAndKeep('around the ring', 'a ring');
       await must('topology random:3');
-      await wait(3000);
+      await settled();
       await publishAndKeep('through random links', 'random links, 3 each');
     } finally {
       await must(`topology ${before}`);

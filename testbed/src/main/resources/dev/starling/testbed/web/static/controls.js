@@ -10,6 +10,7 @@ const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const REAL_WAIT_MS = 1500;
+const BEGINS_WITHIN_NS = 2e9; // A message, after its command.
 const ASK_AGAIN_MS = 100; // For each command that waits.
 let waiting = 0;
 
@@ -224,9 +225,15 @@ function giveUp(command) {
 
 /** How far the publications are: those that somebody waits for, and those that went on when the waiting was over. */
 function progress() {
-  for (const entry of $('log').querySelectorAll('[data-asked^=publish]')) {
+  // Several may have the same words: each entry has the first that no earlier one has.
+  const left = [...live.items.values()].sort((one, other) => one.publishedNs - other.publishedNs || one.last - other.last);
+  for (const entry of [...$('log').querySelectorAll('[data-asked^=publish]')].reverse()) {
     const underWay = entry.className === 'under-way';
-    const item = (underWay || entry.dataset.told) && [...live.items.values()].find(each => each.publishedNs >= Number(entry.dataset.since) && entry.dataset.asked.endsWith(each.text));
+    const refused = !underWay && !entry.dataset.told && !entry.lastChild.textContent.startsWith('given up');
+    const sinceNs = Number(entry.dataset.since);
+    const at = refused ? -1 : left.findIndex(each => each.publishedNs >= sinceNs && each.publishedNs < sinceNs + BEGINS_WITHIN_NS && entry.dataset.asked.endsWith(each.text));
+    const [its] = at < 0 ? [] : left.splice(at, 1);
+    const item = (underWay || entry.dataset.told) && its;
     if (item) {
       const now = `${item.delivered} of ${item.of}`;
       entry.lastChild.textContent = underWay ? `under way, ${now} …` : entry.dataset.told + (entry.dataset.told.endsWith(now) ? '' : `, by now ${now}`);

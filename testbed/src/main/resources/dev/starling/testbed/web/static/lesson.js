@@ -158,7 +158,7 @@ function showChecks() {
   $('caption-checks').replaceChildren(...(over || !lesson ? standing.checks : []).map(([name, held, detail]) => {
     const words = lesson && HELD[name.split(' ')[0]];
     const made = !over ? element('span', '… ' + name, 'verdict open')
-      : held ? element('span', '✓ ' + (words || name), 'verdict') : element('span', `✗ ${words || name}: ${detail}`, 'verdict no');
+      : held ? element('span', '✓ ' + (words || `${name}: ${detail}`), 'verdict') : element('span', `✗ ${words || name}: ${detail}`, 'verdict no');
     made.title = `${name}: ${detail}`;
     return made;
   }));

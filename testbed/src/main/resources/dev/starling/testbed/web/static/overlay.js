@@ -171,7 +171,7 @@ function draw() {
   within(picture, () => {
     drawRing(walk, until);
     drawWay(walk, until);
-    $('now').textContent = walk ? describe(walk) : '';
+    $('now').textContent = walk ? describe({ ...walk, steps: walk.steps.filter(step => step[0] <= until) }) : '';
   });
   drawShares();
   drawWalks(walk);

@@ -1,7 +1,7 @@
 // Snapshots: whether they hold together, each peer's state, what was on its way, and who was late.
 import { store, onChange, seconds, millis } from './store.js';
 import { get } from './api.js';
-import { table, element } from './tables.js';
+import { table, element, counted } from './tables.js';
 
 const $ = id => document.getElementById(id);
 let snapshots = [];
@@ -43,7 +43,7 @@ function list() {
     const button = element('button', `Snapshot ${snapshot.id}`);
     button.type = 'button';
     button.setAttribute('aria-pressed', String(snapshot.id === chosen));
-    button.append(element('small', `from peer ${snapshot.initiator} at ${seconds(snapshot.startNs)}, ${snapshot.processes.length} states`));
+    button.append(element('small', `from peer ${snapshot.initiator} at ${seconds(snapshot.startNs)}, ${counted(snapshot.processes.length, 'state')}`));
     button.addEventListener('click', () => { chosen = snapshot.id; list(); detail(); });
     return button;
   }));
@@ -65,9 +65,11 @@ function detail() {
   }
   const verdicts = element('div', '', 'verdicts');
   verdicts.append(
-    verdict(snapshot.complete, 'complete', 'incomplete'),
+    verdict(snapshot.complete, 'complete', `incomplete: ${snapshot.missing.length} missing`),
     verdict(snapshot.consistent, 'consistent: nothing received that was not sent', 'inconsistent: something was received before it was sent'),
-    verdict(snapshot.conserved, `conserved: ${snapshot.found} of ${snapshot.expected}`, `not conserved: ${snapshot.found} instead of ${snapshot.expected}`));
+    snapshot.conserved && snapshot.found !== snapshot.expected
+      ? element('span', `${snapshot.found} of ${snapshot.expected}: the difference was paid to or by peers that are not in it`, 'verdict open')
+      : verdict(snapshot.conserved, `conserved: ${snapshot.found} of ${snapshot.expected}`, `not conserved: ${snapshot.found} instead of ${snapshot.expected}`));
   const late = snapshot.processes.filter(process => process[4]).map(process => process[0]);
   const parts = [
     element('h2', `Snapshot ${snapshot.id}, begun by peer ${snapshot.initiator}, took ${millis((snapshot.endNs - snapshot.startNs) / 1e6)}`), verdicts,

@@ -55,3 +55,5 @@ export function element(name, text = '', className = '') {
   made.className = className;
   return made;
 }
+
+export const counted = (count, what) => `${count} ${what}${count === 1 ? '' : 's'}`;

@@ -2,7 +2,7 @@
 import { store, live, onChange, millis, seconds, nameOf } from './store.js';
 import { get } from './api.js';
 import { choose } from './spread.js';
-import { table, element } from './tables.js';
+import { table, element, counted } from './tables.js';
 
 const $ = id => document.getElementById(id);
 const BARS_MAX = 400;
@@ -17,7 +17,8 @@ let openedMs = 0;
 let found = []; // All traces that the search has found, and the spans of the chosen one.
 let allSpans = [];
 let listed = 0;
-let spansDrawn = 0;
+let spansDrawn = '';
+let newcomers = 0;
 
 async function refresh() {
   try {
@@ -37,11 +38,15 @@ async function refresh() {
 /** Those that had begun at the time that is shown. */
 const begun = () => found.filter(([, , startNs]) => !store.past || startNs <= store.timeNs);
 
+const isUnderWay = (startNs, durationNs) => store.past && store.timeNs < startNs + durationNs;
+/** Changes when one begins or ends. */
+const standing = () => d3.sum(begun(), ([, , startNs, durationNs]) => isUnderWay(startNs, durationNs) ? 1 : 2);
+
 function listBegun() {
   const [messages, folded] = sorted(begun());
-  listed = begun().length;
+  listed = standing();
   list(messages, folded);
-  $('tr-status').textContent = [`${messages.length} traces`, ...folded.map(count)].join(', ');
+  $('tr-status').textContent = [counted(messages.length, 'trace'), ...folded.map(count)].join(', ');
   return messages;
 }
 
@@ -60,8 +65,18 @@ function spansSoFar() {
   return allSpans.filter(span => kept.has(span)).map(span => ({ ...span, durationNs: Math.max(0, Math.min(span.durationNs, store.timeNs - span.startNs)) }));
 }
 
+const extent = spans => `${spans.length} ${d3.sum(spans, span => span.durationNs)}`;
+
+/** A newcomer gets a message long after all others; he stays where somebody has it from him. */
+function withoutNewcomers(spans) {
+  const parents = new Set(spans.filter(span => !span.attributes['came later']).map(span => span.parent));
+  const kept = spans.filter(span => !span.attributes['came later'] || parents.has(span.id));
+  newcomers = spans.length - kept.length;
+  return kept;
+}
+
 function drawSoFar(spans = spansSoFar()) {
-  spansDrawn = spans.length;
+  spansDrawn = extent(spans);
   if (spans.length) {
     draw(spans);
   } else {
@@ -96,7 +111,7 @@ function lines(traces) {
     button.type = 'button';
     button.dataset.trace = id;
     button.setAttribute('aria-pressed', String(id === chosen));
-    button.append(element('small', `${millis(durationNs / 1e6)} · ${spans} spans · ${peers} peers · at ${seconds(startNs)}`), element('small', id));
+    button.append(element('small', `${isUnderWay(startNs, durationNs) ? 'under way' : `${millis(durationNs / 1e6)} · ${counted(spans, 'span')} · ${counted(peers, 'peer')}`} · at ${seconds(startNs)}`), element('small', id));
     button.addEventListener('click', () => choose(id));
     return button;
   });
@@ -108,7 +123,7 @@ async function open(id) {
   openedMs = performance.now();
   document.querySelectorAll('#tr-list button').forEach(button => button.setAttribute('aria-pressed', String(button.dataset.trace === id)));
   try {
-    allSpans = (await get('/api/trace/' + encodeURIComponent(id))).spans;
+    allSpans = withoutNewcomers((await get('/api/trace/' + encodeURIComponent(id))).spans);
     drawSoFar();
   } catch (problem) {
     allSpans = [];
@@ -133,7 +148,8 @@ function draw(spans) {
   const hops = root.descendants().filter(node => node.parent).map(node => node.data.durationNs / 1e6);
   box.replaceChildren(
     element('h2', root.data.attributes.text ? `${root.data.name}: ${root.data.attributes.text}` : root.data.name),
-    element('p', `${spans.length} spans on ${peers.size} peers in ${millis((end - start) / 1e6)}; ${root.height} hops deep; median hop ${millis(d3.median(hops))}.`, 'note'),
+    element('p', `${counted(spans.length, 'span')} on ${counted(peers.size, 'peer')} in ${millis((end - start) / 1e6)}; ${counted(root.height, 'hop')} deep; median hop ${millis(d3.median(hops))}.`
+      + (newcomers ? ` Without ${counted(newcomers, 'peer')} who came later.` : ''), 'note'),
     element('h2', 'Waterfall'), waterfall(ordered, start, end, width),
     element('h2', 'Tree over the peers'), tree(root, spans.length, width, d3.quantile(hops, .9)), spanTable(ordered, start));
 }
@@ -146,7 +162,7 @@ const label = (node, left) => `${nameOf(node.data.peer).replace('peer ', '')} ·
 function waterfall(ordered, start, end, width) {
   const rows = ordered.slice(0, BARS_MAX);
   const left = width > 600 ? 240 : 186; // Where bars begin, behind their labels.
-  const x = d3.scaleLinear([0, Math.max(1e-6, (end - start) / 1e6)], [left, width - 70]);
+  const x = d3.scaleLinear([0, (end - start) / 1e6 || 1], [left, width - 70]);
   const svg = d3.create('svg').attr('class', 'bars').attr('role', 'img').attr('aria-label', 'Waterfall; the table below has the same')
     .attr('width', width).attr('height', 30 + rows.length * 19);
   for (const tick of x.ticks(Math.min(6, Math.floor((width - 70 - left) / 60)))) {
@@ -224,10 +240,10 @@ onChange((what, messages, obeyed) => {
     chosen = null;
     found = allSpans = [];
   }
-  if (shown && what.has('past') && begun().length !== listed) {
+  if (shown && what.has('past') && standing() !== listed) {
     listBegun();
   }
-  if (shown && allSpans.length && (what.has('theme') || what.has('past') && spansSoFar().length !== spansDrawn)) {
+  if (shown && allSpans.length && (what.has('theme') || what.has('past') && extent(spansSoFar()) !== spansDrawn)) {
     drawSoFar();
   }
   if (shown && what.has('message') && store.message !== null && store.message !== chosen) {
