@@ -105,6 +105,7 @@ final class HallTest {
             page.click("#compare-shape");
             page.waitForURL("**/compare.html");
             Chromium.sees(page, "#numbers", "15 of 1515 of 15");
+            Chromium.sees(page, "#left-says", "has reached");
             Chromium.screenshot(page, "compare-ring");
             String last = page.locator("#numbers tr:has-text('the last after') .n")
                     .first()
