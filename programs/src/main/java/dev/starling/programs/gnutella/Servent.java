@@ -135,8 +135,8 @@ public final class Servent implements AutoCloseable {
     /** The connections that passed the handshake, by the numbers that the machine knows them by. */
     private final Map<Integer, Neighbour> neighbours = new TreeMap<>();
 
-    /** How many of them the machine has been told of. */
-    private int met;
+    /** Those of them that the machine has been told of: a search that is begun earlier does not reach them. */
+    private final Set<Integer> met = new TreeSet<>();
 
     private int dialing;
     private int nextLink;
@@ -241,9 +241,12 @@ public final class Servent implements AutoCloseable {
         return address;
     }
 
-    /** Those it is connected with. */
+    /** Those it is connected with, and whom the next search reaches. */
     public synchronized List<Contact> neighbours() {
-        return neighbours.values().stream().map(Neighbour::contact).toList();
+        return neighbours.entrySet().stream()
+                .filter(one -> met.contains(one.getKey()))
+                .map(one -> one.getValue().contact())
+                .toList();
     }
 
     /** Where others are told to connect to. */
@@ -298,7 +301,7 @@ public final class Servent implements AutoCloseable {
 
     /** How many neighbours a search reaches. */
     public synchronized int degree() {
-        return met;
+        return met.size();
     }
 
     /** The servents that it has made its connections to; the others have made theirs to it. */
@@ -443,7 +446,7 @@ public final class Servent implements AutoCloseable {
                         new GnutellaCommand.Discover(Guid.random(link.loop().random()), DISCOVER_TTL)));
             }
             synchronized (Servent.this) {
-                met++;
+                met.add(made);
             }
             watch.met(contact);
             return made;
@@ -460,7 +463,7 @@ public final class Servent implements AutoCloseable {
                 Neighbour gone;
                 synchronized (Servent.this) {
                     gone = neighbours.remove(from.get());
-                    met--;
+                    met.remove(from.get());
                     dialed.ifPresent(hosts::left);
                 }
                 if (gone != null && !closed) {
