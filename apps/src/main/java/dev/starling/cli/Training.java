@@ -47,6 +47,7 @@ final class Training {
     private static final Pattern PORT = Pattern.compile("\"port\":([0-9]+)");
     private static final Pattern RECEIVED = Pattern.compile("\"(received)\"");
     private static final Pattern MAILBOX = Pattern.compile("\"(ws://[^\"]+)\"");
+    private static final Pattern TRANSIT = Pattern.compile("\"(tcp:[^\"]+)\"");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
     private static final Pattern TEXT = Pattern.compile("\"(text)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
@@ -54,6 +55,7 @@ final class Training {
     private static final String BULK = "64MiB";
 
     private static final int BULK_BYTES = 64 << 20;
+    private static final int LETTER_BYTES = 1 << 16;
 
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
@@ -71,6 +73,7 @@ final class Training {
                 training.ping();
                 return;
             }
+
             training.texts();
             if (!part.equals("texts")) {
                 training.relay();
@@ -143,17 +146,30 @@ final class Training {
         end(threads);
     }
 
-    /** Two who meet by a code. A text, since for a file they would listen beyond loopback; its bytes go as perf's do. */
-    private void codes() throws InterruptedException {
+    /** Two who meet by a code. The file goes by a relay, since else they would listen beyond loopback. */
+    private void codes() throws InterruptedException, IOException {
+        Path folder = Files.createTempDirectory("starling");
+        Path letter = folder.resolve("letter");
+        Path got = folder.resolve("got");
         List<Thread> threads = new ArrayList<>();
-        for (String mailbox :
-                said(background(threads, "seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--json"), MAILBOX)) {
-            String[] own = {"--relay-url", mailbox, "--transit-helper", "none", "--no-listen", "--json"};
-            for (String code : said(background(threads, own, "send", "--text", "hello"), CODE)) {
-                said(background(threads, own, "get", code), TEXT);
+        try {
+            Files.write(letter, new byte[LETTER_BYTES]);
+            ByteArrayOutputStream seed = background(
+                    threads, "seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
+            for (String mailbox : said(seed, MAILBOX)) {
+                String relay = said(seed, TRANSIT).getFirst();
+                String[] own = {"--relay-url", mailbox, "--transit-helper", relay, "--no-listen", "--json"};
+                for (String code : said(background(threads, own, "send", "--text", "hello"), CODE)) {
+                    said(background(threads, own, "get", code), TEXT);
+                }
+                for (String code : said(background(threads, own, "send", letter.toString()), CODE)) {
+                    said(background(threads, own, "get", code, "--output", got.toString()), RECEIVED);
+                }
             }
+        } finally {
+            end(threads);
+            remove(folder);
         }
-        end(threads);
     }
 
     /** A file that one gives and another fetches. */
@@ -173,7 +189,13 @@ final class Training {
             }
         } finally {
             end(threads);
-            for (Path one : List.of(film, torrent, got, folder)) {
+            remove(folder);
+        }
+    }
+
+    private static void remove(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path one : all.toList().reversed()) {
                 Files.deleteIfExists(one);
             }
         }

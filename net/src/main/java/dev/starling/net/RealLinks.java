@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
@@ -129,6 +130,12 @@ final class RealLinks implements LinkDriver {
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return begin(
                 (through, to, links, why) -> through.dialFromPort(port, to, links, why), address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(
+                (through, to, links, why) -> through.dialFromAddress(own, to, links, why), address, connected, failure);
     }
 
     @Override

@@ -204,6 +204,11 @@ final class Flock {
                 return step;
             }
         }
+        // Buffers on the way take several pieces: the first would have all of a small file coming, and the others
+        // nothing.
+        if (member.coming.cardinality() >= Math.max(1, pieces / receivers)) {
+            return null;
+        }
         BitSet spread = new BitSet();
         for (Member one : members) {
             spread.or(one.has);
@@ -214,7 +219,8 @@ final class Flock {
                 return give(member, piece);
             }
         }
-        if (!patient) {
+        // While his own pieces are on their way, it is not others that he waits for.
+        if (!patient && member.coming.isEmpty()) {
             for (int piece = member.has.nextClearBit(0); piece < pieces; piece = member.has.nextClearBit(piece + 1)) {
                 if (member.lacks(piece)) {
                     return give(member, piece);

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Something that somebody gives by a code: first {@link #offered}, then {@link #take} or {@link #refuse}. For one thread, but for {@link #progress} and {@link #close}. */
 public final class Getting implements AutoCloseable {
+    /** As between the addresses of one name (RFC 8305 §5), and some more for the greetings. */
+    private static final Duration HEAD_START = Duration.ofMillis(400);
+
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
-    /** A busy computer takes so long, while a plain connection is looked for already. */
+    /** A busy computer takes so long. */
     private static final Duration IN_THE_END = Duration.ofSeconds(30);
 
     private static final Duration PLAINLY_WITHIN = Duration.ofSeconds(60);
@@ -42,8 +45,7 @@ public final class Getting implements AutoCloseable {
     private @Nullable Offered offer;
     private Map<?, ?> message = Map.of();
     private volatile @Nullable Taking taking;
-    /** Whether the sender has been reached by a way of his own, which he can be reached by again. */
-    private volatile boolean reached;
+
     /** Whether one of several ways was there first. */
     private final AtomicBoolean settled = new AtomicBoolean();
 
@@ -168,10 +170,15 @@ public final class Getting implements AutoCloseable {
             int before = made.has();
             try {
                 way = pipe.way();
+                // The sender talks on the way that this comes by, and on no other.
+                byte[] ticket = Transfers.ticket(met.keys()).shared();
+                pipe.write(ticket, 0, ticket.length);
                 return made.from(pipe, offered);
             } catch (PeerException broken) {
                 pipe.abort();
-                if (!isWorthAnother(broken) || attempt >= ATTEMPTS || !reached) {
+                if (!isWorthAnother(broken)
+                        || attempt >= ATTEMPTS
+                        || partner.addresses().isEmpty()) {
                     throw broken;
                 }
                 attempt = made.has() > before ? 1 : attempt;
@@ -184,30 +191,30 @@ public final class Getting implements AutoCloseable {
     /** What an attempt to reach the sender has come to: a way, or why there is none. */
     private record Attempt(Optional<Pipe> pipe, Optional<PeerException> failed) {}
 
-    /** A stream of libp2p; where that takes long, whichever is there first, that or a plain connection. */
+    /** Whichever is there first: a plain connection, which is faster and has a head start, or a stream of libp2p. */
     private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
         Letters<Attempt> attempts = new Letters<>(host);
-        attempt(attempts, "a way to the sender", () -> stream(partner, IN_THE_END));
-        Optional<Attempt> early = attempts.next(CONNECTED_WITHIN);
-        if (early.isPresent() && early.get().pipe().isPresent()) {
-            return early.get().pipe().get();
-        }
-        options.notes()
-                .accept("no way of its own to the sender"
-                        + early.flatMap(Attempt::failed)
-                                .map(why -> " (" + why.getMessage() + ")")
-                                .orElse(" yet")
-                        + "; trying a plain one");
+        boolean byLibp2p = !partner.addresses().isEmpty();
         attempt(
                 attempts,
                 "a plain way to the sender",
-                () -> transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN));
-        Attempt next = attempts.next();
-        if (next.pipe().isEmpty() && early.isEmpty()) {
-            next = attempts.next();
+                () -> transit.connect(met.keys(), talk.theirs(), byLibp2p, PLAINLY_WITHIN));
+        Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : Letters.FOREVER);
+        if (next.isEmpty()) {
+            attempt(attempts, "a way to the sender", () -> stream(partner, IN_THE_END));
+            next = attempts.next(CONNECTED_WITHIN);
+            if (next.isEmpty()) {
+                options.notes().accept("no way to the sender yet; still trying");
+                next = Optional.of(attempts.next());
+            }
+            if (next.get().pipe().isEmpty()) {
+                options.notes().accept(next.get().failed().orElseThrow().getMessage() + "; trying another way");
+                next = Optional.of(attempts.next());
+            }
         }
-        Optional<PeerException> none = next.failed();
-        return next.pipe().orElseThrow(none::orElseThrow);
+        transit.close();
+        Optional<PeerException> none = next.get().failed();
+        return next.get().pipe().orElseThrow(none::orElseThrow);
     }
 
     private void attempt(Letters<Attempt> attempts, String name, Supplier<Pipe> way) {
@@ -217,7 +224,6 @@ public final class Getting implements AutoCloseable {
                 if (settled.compareAndSet(false, true)) {
                     attempts.put(new Attempt(Optional.of(pipe), Optional.empty()));
                 } else {
-                    // The sender may have begun to talk on it.
                     pipe.abort();
                 }
             } catch (PeerException failed) {
@@ -235,11 +241,7 @@ public final class Getting implements AutoCloseable {
 
     private Pipe stream(Partner partner, Duration within) {
         Connection connection = transfers.peer().connect(partner.addresses(), within);
-        Pipe stream = new StreamPipe(connection.open(Transfers.PROTOCOL));
-        byte[] ticket = Transfers.ticket(Objects.requireNonNull(agreed).keys()).shared();
-        stream.write(ticket, 0, ticket.length);
-        reached = true;
-        return stream;
+        return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
 
     private Pipe again(Partner partner, PeerException broken) {

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param gives whether it has something to give; two who wait for the same sender can meet
  */
 record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
-    private static final String NAME = "starling";
+    /** A build that talks otherwise has another name here; with it magic-wormhole's protocol is used. */
+    private static final String NAME = "starling-2";
+
     private static final long VERSION = 1;
     private static final int ADDRESSES_MAX = 20;
 

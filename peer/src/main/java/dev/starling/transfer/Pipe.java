@@ -32,9 +32,13 @@ interface Pipe extends AutoCloseable {
         for (int at = 0; at < length; ) {
             int count = read(into, offset + at, length - at);
             if (count < 0) {
-                throw new PeerException(PeerException.Code.RESET, "the other side has ended before its message did");
+                throw endedEarly();
             }
             at += count;
         }
+    }
+
+    static PeerException endedEarly() {
+        return new PeerException(PeerException.Code.RESET, "the other side has ended before its message did");
     }
 }

@@ -2,18 +2,23 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A plain link, for threads that wait. */
-final class PlainPipe implements Pipe, LinkHandler {
+final class PlainPipe implements Carrier, LinkHandler {
+    /** Bytes wait in arrays of this length, which are used again. */
+    private static final int BLOCK_BYTES = 256 << 10;
+
     private static final int WAITING_BYTES_MAX = 2 << 20;
 
     private final ProtocolHost host;
@@ -23,13 +28,20 @@ final class PlainPipe implements Pipe, LinkHandler {
     /** Guards what follows. */
     private final Object lock = new Object();
 
+    /** From position to limit is unread; the last one is filled further. */
     private final Deque<ByteBuffer> unread = new ArrayDeque<>();
+
+    private final Deque<byte[]> spare = new ArrayDeque<>();
     private long unreadBytes;
     private boolean held;
     private long unsentBytes;
     private boolean ended;
+    private boolean finished;
     private String gone = "";
     private @Nullable Pending<Boolean> reader;
+    /** The reader is not woken for less. */
+    private int wantedBytes;
+
     private @Nullable Pending<Boolean> writer;
     private Duration patience = Letters.FOREVER;
 
@@ -40,21 +52,63 @@ final class PlainPipe implements Pipe, LinkHandler {
         this.way = way;
     }
 
-    /** Whoever waits longer from now on fails with TIMEOUT. */
-    void patience(Duration each) {
+    /** The same connection, away from the loop where its link can do that; to be used in place of this. */
+    Carrier detached() {
+        Pending<Optional<DetachedLink>> done = host.pending();
+        link.loop().execute(() -> link.detach(done::complete));
+        return done.await(Letters.FOREVER)
+                .orElseThrow()
+                .<Carrier>map(bytes -> new DetachedPipe(host, this, bytes))
+                .orElse(this);
+    }
+
+    boolean hasUnread() {
+        synchronized (lock) {
+            return unreadBytes > 0;
+        }
+    }
+
+    @Override
+    public void patience(Duration each) {
         synchronized (lock) {
             patience = each;
         }
     }
 
+    @Override
+    public void signOfLife(byte[] sign, Duration every) {
+        LinkLoop loop = link.loop();
+        loop.execute(() -> loop.timer(() -> {
+                    boolean idle;
+                    synchronized (lock) {
+                        if (finished || !gone.isEmpty()) {
+                            return;
+                        }
+                        idle = unsentBytes == 0;
+                        unsentBytes += idle ? sign.length : 0;
+                    }
+                    if (idle) {
+                        link.write(ByteBuffer.wrap(sign));
+                        link.flush();
+                    }
+                    signOfLife(sign, every);
+                })
+                .at(loop.nowNs() + every.toNanos()));
+    }
+
+    /** Wakes who can go on. */
     private void changed() {
-        Pending<Boolean> reading;
-        Pending<Boolean> writing;
+        Pending<Boolean> reading = null;
+        Pending<Boolean> writing = null;
         synchronized (lock) {
-            reading = reader;
-            writing = writer;
-            reader = null;
-            writer = null;
+            if (unreadBytes >= wantedBytes || ended || !gone.isEmpty()) {
+                reading = reader;
+                reader = null;
+            }
+            if (unsentBytes < WAITING_BYTES_MAX / 2 || !gone.isEmpty()) {
+                writing = writer;
+                writer = null;
+            }
         }
         if (reading != null) {
             reading.complete(true);
@@ -64,52 +118,97 @@ final class PlainPipe implements Pipe, LinkHandler {
         }
     }
 
-    private void await(Pending<Boolean> change, Duration atMost) {
-        if (change.await(atMost).isEmpty()) {
-            throw new PeerException(PeerException.Code.TIMEOUT, "nothing has come for " + atMost.toSeconds() + " s");
-        }
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        return awaitUnread(1) ? take(into, offset, length) : -1;
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) {
+    public void readExactly(byte[] into, int offset, int length) {
+        for (int at = 0; at < length; ) {
+            if (!awaitUnread(Math.min(length - at, BLOCK_BYTES))) {
+                throw Pipe.endedEarly();
+            }
+            at += take(into, offset + at, length - at);
+        }
+    }
+
+    /** Whether so many bytes are there; otherwise the other side has ended. */
+    private boolean awaitUnread(int bytes) {
+        long before = -1;
         while (true) {
             Pending<Boolean> change;
             Duration atMost;
             synchronized (lock) {
-                ByteBuffer first = unread.peek();
-                if (first != null) {
-                    return take(first, into, offset, length);
-                }
-                if (ended) {
-                    return -1;
+                if (unreadBytes >= bytes || ended) {
+                    return unreadBytes >= bytes;
                 }
                 if (!gone.isEmpty()) {
                     throw new PeerException(PeerException.Code.RESET, gone);
                 }
+                if (unreadBytes == before) {
+                    throw new PeerException(
+                            PeerException.Code.TIMEOUT, "nothing has come for " + patience.toSeconds() + " s");
+                }
+                before = unreadBytes;
                 change = host.pending();
                 reader = change;
+                wantedBytes = bytes;
                 atMost = patience;
             }
-            await(change, atMost);
+            if (change.await(atMost).isPresent()) {
+                before = -1;
+            }
         }
     }
 
-    private int take(ByteBuffer first, byte[] into, int offset, int length) {
-        int count = Math.min(length, first.remaining());
-        first.get(into, offset, count);
-        if (!first.hasRemaining()) {
-            unread.remove();
+    private int take(byte[] into, int offset, int length) {
+        ByteBuffer first;
+        int from;
+        int count;
+        synchronized (lock) {
+            first = unread.element();
+            from = first.position();
+            count = Math.min(length, first.remaining());
         }
-        unreadBytes -= count;
-        if (held && unreadBytes < WAITING_BYTES_MAX / 2) {
-            held = false;
-            link.loop().execute(() -> link.reading(true));
+        // The loop adds behind these bytes meanwhile.
+        System.arraycopy(first.array(), from, into, offset, count);
+        synchronized (lock) {
+            if (!first.position(from + count).hasRemaining()) {
+                spare.push(unread.remove().array());
+            }
+            unreadBytes -= count;
+            if (held && unreadBytes < WAITING_BYTES_MAX / 2) {
+                held = false;
+                link.loop().execute(() -> link.reading(true));
+            }
         }
         return count;
     }
 
+    private byte[] block() {
+        synchronized (lock) {
+            return spare.isEmpty() ? new byte[BLOCK_BYTES] : spare.pop();
+        }
+    }
+
     @Override
     public void write(byte[] from, int offset, int length) {
+        awaitRoom(length);
+        byte[] block = length > BLOCK_BYTES / 2 && length <= BLOCK_BYTES ? block() : new byte[length];
+        System.arraycopy(from, offset, block, 0, length);
+        link.loop().execute(() -> {
+            link.write(ByteBuffer.wrap(block, 0, length));
+            link.flush();
+            if (block.length == BLOCK_BYTES) {
+                synchronized (lock) {
+                    spare.push(block);
+                }
+            }
+        });
+    }
+
+    private void awaitRoom(int bytes) {
         while (true) {
             Pending<Boolean> change;
             synchronized (lock) {
@@ -117,23 +216,21 @@ final class PlainPipe implements Pipe, LinkHandler {
                     throw new PeerException(PeerException.Code.RESET, gone);
                 }
                 if (unsentBytes < WAITING_BYTES_MAX) {
-                    unsentBytes += length;
-                    break;
+                    unsentBytes += bytes;
+                    return;
                 }
                 change = host.pending();
                 writer = change;
             }
-            await(change, Letters.FOREVER);
+            change.await(Letters.FOREVER);
         }
-        ByteBuffer copy = ByteBuffer.wrap(Arrays.copyOfRange(from, offset, offset + length));
-        link.loop().execute(() -> {
-            link.write(copy);
-            link.flush();
-        });
     }
 
     @Override
     public void close() {
+        synchronized (lock) {
+            finished = true;
+        }
         link.loop().execute(link::finish);
     }
 
@@ -151,10 +248,18 @@ final class PlainPipe implements Pipe, LinkHandler {
 
     @Override
     public void received(ByteBuffer data) {
-        ByteBuffer copy = ByteBuffer.allocate(data.remaining()).put(data).flip();
         synchronized (lock) {
-            unread.add(copy);
-            unreadBytes += copy.remaining();
+            unreadBytes += data.remaining();
+            while (data.hasRemaining()) {
+                ByteBuffer last = unread.peekLast();
+                if (last == null || last.limit() == last.capacity()) {
+                    last = ByteBuffer.wrap(block(), 0, 0);
+                    unread.add(last);
+                }
+                int count = Math.min(data.remaining(), last.capacity() - last.limit());
+                data.get(last.array(), last.limit(), count);
+                last.limit(last.limit() + count);
+            }
             if (!held && unreadBytes > WAITING_BYTES_MAX) {
                 held = true;
                 link.reading(false);

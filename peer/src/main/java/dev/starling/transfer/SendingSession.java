@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One receiver: from waiting for him to the last byte. */
 final class SendingSession implements AutoCloseable {
-    /** So long a receiver with Starling has to come by a way of its own; then both look for a plain connection. */
-    private static final Duration COMES_WITHIN = Duration.ofSeconds(8);
+
     /** One whose connection broke has so long to come back. */
     static final Duration RETURNS_WITHIN = Duration.ofSeconds(20);
 
@@ -166,7 +165,9 @@ final class SendingSession implements AutoCloseable {
                 try {
                     made.say(Offered.message(contents.listing(), options.from()));
                     wanted(talk);
-                    arrivals.await(() -> transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN));
+                    boolean byLibp2p = !host.addresses().isEmpty();
+                    arrivals.await(
+                            ticket, () -> transit.connect(agreed.keys(), talk.theirs(), byLibp2p, CONNECTED_WITHIN));
                 } finally {
                     transfers.expectNot(partner.get().peer(), ticket);
                 }
@@ -202,7 +203,7 @@ final class SendingSession implements AutoCloseable {
         int read(byte[] into, int length);
     }
 
-    private void plainly(Pipe pipe, Contents contents, @Nullable ZipStream zip) {
+    private void plainly(RecordPipe pipe, Contents contents, @Nullable ZipStream zip) {
         way = pipe.way();
         connected = true;
         long total = zip == null ? contents.listing().bytes() : zip.bytes();
@@ -225,7 +226,7 @@ final class SendingSession implements AutoCloseable {
             pipe.abort();
             throw Giving.changed(changed);
         });
-        Object answer = Json.parse(Bytes.wrap(((RecordPipe) pipe).record()).text());
+        Object answer = Json.parse(Bytes.wrap(pipe.record()).text());
         pipe.close();
         if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
             throw new PeerException(PeerException.Code.RESET, "the receiver does not say that it has everything");
@@ -249,11 +250,14 @@ final class SendingSession implements AutoCloseable {
         /** He was cut off. */
         record Broke(PeerException why) implements Visit {}
 
-        /** There is no plain connection either. */
+        /** He has left the plain connection unused, as one does who has a stream already. */
+        record Declined(PeerException why) implements Visit {}
+
+        /** There is no plain connection. */
         record NoWay(PeerException why) implements Visit {}
     }
 
-    /** A receiver who comes by a stream of his own, perhaps several times. */
+    /** A receiver who comes by the way that he has found first, and perhaps again by streams. */
     private final class Arrivals {
         private final Partner partner;
         private final AtomicBoolean busy = new AtomicBoolean();
@@ -263,11 +267,11 @@ final class SendingSession implements AutoCloseable {
             this.partner = partner;
         }
 
-        /** On a thread of whoever brings the pipe. */
-        void serve(Pipe pipe) {
+        /** On a thread of whoever brings the pipe; returns whether he has everything. */
+        boolean serve(Pipe pipe) {
             if (!active || !busy.compareAndSet(false, true)) {
                 pipe.abort();
-                return;
+                return false;
             }
             visits.put(new Visit.Began());
             SendingSession.this.pipe = pipe;
@@ -287,15 +291,13 @@ final class SendingSession implements AutoCloseable {
             connected = false;
             visits.put(end);
             busy.set(false);
+            return end instanceof Visit.Served;
         }
 
         /** Waits until the receiver has everything, or has not come back. */
-        void await(Supplier<Pipe> otherwise) {
-            Optional<Visit> next = visits.next(COMES_WITHIN);
-            if (next.isEmpty()) {
-                host.apart("giving plainly", () -> plainly(otherwise));
-                next = Optional.of(visits.next());
-            }
+        void await(Bytes ticket, Supplier<Pipe> plain) {
+            host.apart("giving plainly", () -> plainly(ticket, plain));
+            Optional<Visit> next = Optional.of(visits.next());
             boolean here = false;
             Optional<PeerException> gone = Optional.empty();
             while (next.isPresent()) {
@@ -316,8 +318,9 @@ final class SendingSession implements AutoCloseable {
                         cutOff = true;
                         news.put(new Sending.News.CutOff());
                     }
+                    case Visit.Declined(PeerException why) -> gone = gone.or(() -> Optional.of(why));
                     case Visit.NoWay(PeerException why) -> {
-                        // Unless he has come by a way of his own meanwhile, only later than usual.
+                        // Unless he has come by a stream.
                         if (!here && gone.isEmpty()) {
                             throw why;
                         }
@@ -328,7 +331,7 @@ final class SendingSession implements AutoCloseable {
             throw gone.orElseThrow();
         }
 
-        private void plainly(Supplier<Pipe> way) {
+        private void plainly(Bytes ticket, Supplier<Pipe> way) {
             Pipe found;
             try {
                 found = way.get();
@@ -336,7 +339,20 @@ final class SendingSession implements AutoCloseable {
                 visits.put(new Visit.NoWay(none));
                 return;
             }
-            serve(found);
+            try {
+                if (!Bytes.wrap(found.readExactly(ticket.length())).equals(ticket)) {
+                    throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense");
+                }
+            } catch (PeerException unused) {
+                found.abort();
+                visits.put(new Visit.Declined(unused));
+                return;
+            }
+            if (serve(found)) {
+                found.close();
+            } else {
+                found.abort();
+            }
         }
     }
 

@@ -11,17 +11,16 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.WormholeKeys;
 import dev.starling.wormhole.transit.Hints;
 import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds one plain connection with the other side, as magic-wormhole's programs do: both listen and dial all places that they know, a relay a moment later, and the
@@ -29,13 +28,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transit implements AutoCloseable {
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
+    /** Between two Starlings: so long libp2p has to get through their NATs. */
+    private static final Duration RELAYS_AFTER_LIBP2P = Duration.ofSeconds(8);
+
     private static final Duration GREETING_WITHIN = Duration.ofSeconds(60);
     private static final int SIDE_BYTES = 8;
 
     private final ProtocolHost host;
     private final boolean sender;
     private final Optional<Hints.Place> relay;
-    private final Letters<Pipe> found;
+    private final Letters<PlainPipe> found;
     /** The same on all connections by way of a relay. */
     private final Bytes side;
 
@@ -45,13 +47,16 @@ final class Transit implements AutoCloseable {
     private final List<String> reasons = new CopyOnWriteArrayList<>();
     private final AtomicBoolean chosen = new AtomicBoolean();
     /** Who comes in before the keys are known waits for them. */
-    private volatile @Nullable TransitKeys keys;
+    private final Pending<TransitKeys> keys;
+
+    private volatile boolean closed;
 
     Transit(ProtocolHost host, boolean sender, TransferOptions options) {
         this.host = host;
         this.sender = sender;
         relay = options.relay();
         found = new Letters<>(host);
+        keys = host.pending();
         side = drawn(host, SIDE_BYTES);
         if (options.listens()) {
             for (String any : List.of("/ip4/0.0.0.0/tcp/0", "/ip6/::/tcp/0")) {
@@ -94,18 +99,37 @@ final class Transit implements AutoCloseable {
     }
 
     /**
-     * Waits for the connection.
+     * Waits for the connection with a program of magic-wormhole.
      *
      * @throws PeerException with UNREACHABLE and what came of each attempt
      */
-    Pipe connect(TransitKeys with, Hints theirs, Duration atMost) {
-        keys = with;
+    RecordPipe connect(TransitKeys with, Hints theirs, Duration atMost) {
+        return new RecordPipe(find(with, theirs, relaysAfter(theirs), atMost), with, sender);
+    }
+
+    /**
+     * The same with another Starling.
+     *
+     * @param byLibp2p whether the sender may be reached that way too, which is better than a relay
+     */
+    Pipe connect(WormholeKeys with, Hints theirs, boolean byLibp2p, Duration atMost) {
+        Duration relaysAfter = byLibp2p ? RELAYS_AFTER_LIBP2P : relaysAfter(theirs);
+        return new SealedPipe(find(with.transit(), theirs, relaysAfter, atMost).detached(), with, sender);
+    }
+
+    private static Duration relaysAfter(Hints theirs) {
+        return theirs.direct().isEmpty() ? Duration.ZERO : RELAYS_AFTER;
+    }
+
+    private PlainPipe find(TransitKeys with, Hints theirs, Duration relaysAfter, Duration atMost) {
+        keys.complete(with);
         theirs.direct().forEach(place -> dial(place, false));
-        if (!theirs.direct().isEmpty()) {
-            Optional<Pipe> early = found.next(RELAYS_AFTER);
-            if (early.isPresent()) {
-                return early.get();
-            }
+        Optional<PlainPipe> early = found.next(relaysAfter);
+        if (early.isPresent()) {
+            return early.get();
+        }
+        if (closed) {
+            throw new PeerException(PeerException.Code.CLOSED, "no plain connection is wanted any more");
         }
         List<Hints.Place> relays = new ArrayList<>(theirs.relays());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
@@ -159,7 +183,7 @@ final class Transit implements AutoCloseable {
         if (ours) {
             greeted.remove(pipe);
             pipe.patience(Letters.FOREVER);
-            found.put(new RecordPipe(pipe, Objects.requireNonNull(keys), sender));
+            found.put(pipe);
         } else {
             pipe.abort();
         }
@@ -167,7 +191,7 @@ final class Transit implements AutoCloseable {
 
     /** Whether the other side is there, and this connection is the one. */
     private boolean meets(PlainPipe pipe, boolean relayed) {
-        TransitKeys with = keys;
+        TransitKeys with = keys.await(GREETING_WITHIN).orElse(null);
         if (with == null) {
             return false;
         }
@@ -205,9 +229,11 @@ final class Transit implements AutoCloseable {
         return true;
     }
 
-    /** Gives up all but the connection that was found. */
+    /** Gives up all but the connection that was found; may be said again. */
     @Override
     public void close() {
+        closed = true;
+        keys.fail(new PeerException(PeerException.Code.CLOSED, "nothing is given"));
         dialings.forEach(Dialing::cancel);
         listenings.forEach(Listening::close);
         greeted.forEach(PlainPipe::abort);

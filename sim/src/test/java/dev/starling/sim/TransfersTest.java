@@ -99,6 +99,7 @@ class TransfersTest {
         private final BitSet pieces = new BitSet();
         private long written;
         private boolean finished;
+        private Runnable beforeFinish = () -> {};
 
         @Override
         public OptionalLong free() {
@@ -142,6 +143,7 @@ class TransfersTest {
 
         @Override
         public String finish() {
+            beforeFinish.run();
             finished = true;
             return "there";
         }
@@ -385,9 +387,9 @@ class TransfersTest {
         assertThat(disk.present().isEmpty()).isFalse();
     }
 
-    /** So slow that both sides look for a plain connection while the one of libp2p is still being made. */
+    /** So slow that a plain connection and one of libp2p are being made side by side. */
     @ParameterizedTest
-    @ValueSource(longs = {400, 1_200, 1_600})
+    @ValueSource(longs = {60, 100, 150, 400, 1_200, 1_600})
     void it_arrives_whichever_way_is_there_first(long latencyMs) {
         world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs + 50));
         Film film = new Film();
@@ -398,6 +400,61 @@ class TransfersTest {
         }
         isThere(film, disk);
         assertThat(disk.written).isEqualTo(film.bytes.length);
+    }
+
+    @Test
+    void where_they_reach_each_other_no_connection_of_libp2p_is_made() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        Peer receiver = open();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            take(receiver, sending.code(), disk);
+            sending.await();
+        }
+        isThere(film, disk);
+        assertThat(receiver.connections()).isEmpty();
+    }
+
+    @Test
+    void without_a_plain_way_it_goes_by_a_stream() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        Peer receiver = open();
+        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.listens(false)));
+                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
+            getting.take(disk);
+            sending.await();
+        }
+        isThere(film, disk);
+        assertThat(receiver.connections()).hasSize(1);
+    }
+
+    @Test
+    void a_side_that_is_silent_for_minutes_is_not_taken_for_gone() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        disk.beforeFinish = () -> world.sleep(Duration.ofMinutes(3));
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            take(open(), sending.code(), disk);
+            sending.await();
+        }
+        isThere(film, disk);
+    }
+
+    @Test
+    void a_sender_who_has_vanished_is_given_up_within_two_minutes() {
+        world.bandwidth(5_000_000, 1 << 20);
+        Disk disk = new Disk();
+        Peer sender = open();
+        Code code = Transfers.on(sender).send(new Film(), TransfersTest::set).code();
+        world.spawn("the power fails", () -> {
+            while (disk.written == 0) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            world.crash(sender);
+        });
+        assertThatThrownBy(() -> take(open(), code, disk)).isInstanceOf(PeerException.class);
+        assertThat(world.elapsed()).isLessThan(Duration.ofMinutes(2));
     }
 
     @Test

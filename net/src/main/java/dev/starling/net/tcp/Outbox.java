@@ -160,6 +160,10 @@ final class Outbox implements ChannelFutureListener, Runnable {
         }
     }
 
+    boolean isEmpty() {
+        return tail == null && handed == 0;
+    }
+
     boolean isFinishing() {
         return finishing;
     }

@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsConfig;
 import dev.starling.discovery.MdnsEvent;
@@ -211,6 +212,11 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     @Override
+    public Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, connected, failure, (dialing, to) -> dialing.beginFromAddress(own, to));
+    }
+
+    @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure, TcpDialing::beginFromAnyPort);
     }
@@ -411,7 +417,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     private static void end(Channel socket) {
-        if (!socket.isRegistered()) {
+        if (!socket.isRegistered() && !socket.hasAttr(TcpLink.DETACHED)) {
             // Whoever registers it looks whether the driver is closing.
             return;
         }

@@ -1,11 +1,13 @@
 package dev.starling.net.tcp;
 
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,15 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         begin(to, null);
     }
 
+    /** On the link's loop. */
+    void beginFromAddress(IpAddress own, LinkAddress to) {
+        if (own.v4() != to.ip().v4()) {
+            failed(Fault.BAD_ADDRESS, "it cannot be reached from " + own);
+            return;
+        }
+        begin(to, new InetSocketAddress(InetAddress.ofLiteral(own.toString()), 0));
+    }
+
     private void begin(LinkAddress to, @Nullable InetSocketAddress from) {
         if (state.get() != State.DIALING) {
             return;
@@ -85,6 +96,8 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             driver.registered(made);
             if (from == null) {
                 made.connect(to.socket()).addListener(this);
+            } else if (from.getPort() == 0) {
+                made.connect(to.socket(), from).addListener(this);
             } else {
                 driver.ports.share(made);
                 made.connect(to.socket(), from).addListener((ChannelFuture future) -> fromThere(future, to));

@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
@@ -11,9 +12,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * then. From the moment it is asked, {@code ending} is set and nothing else is told but what has left.
  */
 class TcpLink extends ChannelInboundHandlerAdapter implements Link {
+    /** Marks a channel that has left its loop, as against one that has none yet. */
+    static final AttributeKey<Boolean> DETACHED = AttributeKey.valueOf("starling.detached");
+
     final SocketLinks driver;
     final DriverLoop loop;
     final SocketChannel channel;
@@ -184,7 +191,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     @Override
     public final void reading(boolean wanted) {
         reading = wanted;
-        if (!begun || ending != null) {
+        if (!begun || ending != null || channel.hasAttr(DETACHED)) {
             return;
         }
         if (!wanted) {
@@ -350,6 +357,18 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Both directions have ended in order. */
     void bothFinished() {
         end(Fault.FINISHED, "both sides have finished");
+    }
+
+    @Override
+    public final void detach(Consumer<Optional<DetachedLink>> then) {
+        boolean quiet = ending == null && waiting == null && !exhausted && outbox.isEmpty();
+        if (!quiet || kind() != LinkAddress.Kind.PLAIN || !BlockingSocket.isUnder(channel)) {
+            then.accept(Optional.empty());
+            return;
+        }
+        channel.config().setAutoRead(false);
+        channel.attr(DETACHED).set(true);
+        channel.deregister().addListener(done -> then.accept(BlockingSocket.of(channel, driver)));
     }
 
     // ---- the end

@@ -5,6 +5,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.WebQuestion;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -37,6 +38,28 @@ final class WebPage {
      * @param headers by their names in lower case
      */
     private record Answer(int status, Map<String, String> headers, byte[] body) {}
+
+    /** Fails where bytes only drip: a server would else keep us for ever. */
+    private static final class Brisk extends FilterInputStream {
+        /** A kilobyte a second. */
+        private static final long NS_PER_BYTE = 1_000_000;
+
+        private long untilNs = System.nanoTime() + 2 * PATIENCE.toNanos();
+
+        Brisk(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            if (System.nanoTime() - untilNs > 0) {
+                throw new IOException("it answers too slowly");
+            }
+            int count = super.read(into, offset, length);
+            untilNs += count * NS_PER_BYTE;
+            return count;
+        }
+    }
 
     private WebPage() {}
 
@@ -122,7 +145,7 @@ final class WebPage {
                 + "Host: " + at.getRawAuthority() + "\r\n"
                 + "User-Agent: Starling\r\nAccept: */*\r\n" + part + "Connection: close\r\n\r\n";
         socket.getOutputStream().write(question.getBytes(StandardCharsets.ISO_8859_1));
-        InputStream in = new BufferedInputStream(socket.getInputStream());
+        InputStream in = new BufferedInputStream(new Brisk(socket.getInputStream()));
         int[] left = {HEAD_BYTES_MAX};
         String[] status = line(in, left).split(" ", 3);
         if (status.length < 2 || !status[0].startsWith("HTTP/1.") || !status[1].matches("[1-5][0-9]{2}")) {

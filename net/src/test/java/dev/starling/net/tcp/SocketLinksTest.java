@@ -8,14 +8,18 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.linktesting.Recorder;
 import dev.starling.net.HostAddresses;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.Listening;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +87,53 @@ class SocketLinksTest {
             links.close();
             plain.close();
         }
+    }
+
+    @Test
+    void a_link_that_has_left_its_loop_is_read_and_written_by_who_waits_and_ends_with_its_driver() throws Exception {
+        Ground plain = new Ground(LinkOptions.DEFAULT.epoll(false));
+        SocketLinks links = plain.links();
+        int port = links.listen(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"), listener.acceptor())
+                .addresses()
+                .getFirst()
+                .endpoint()
+                .orElseThrow()
+                .port();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            await(listener::isLinked);
+            CompletableFuture<Optional<DetachedLink>> detached = new CompletableFuture<>();
+            listener.run(link -> link.detach(detached::complete));
+            DetachedLink link = detached.get().orElseThrow();
+            byte[] got = new byte[9];
+            assertThatExceptionOfType(PeerException.class)
+                    .isThrownBy(() -> link.read(got, 0, got.length, Duration.ofMillis(1)))
+                    .satisfies(silent -> assertThat(silent.code()).isEqualTo(PeerException.Code.TIMEOUT));
+            socket.getOutputStream().write(7);
+            assertThat(link.read(got, 0, got.length, Duration.ofMinutes(1))).isEqualTo(1);
+            link.write(got, 0, 1);
+            link.finish();
+            assertThat(socket.getInputStream().readAllBytes()).containsExactly(7);
+            assertThat(listener.received()).isZero();
+
+            links.close();
+            assertThat(links.openSockets()).isZero();
+            assertThatExceptionOfType(PeerException.class)
+                    .isThrownBy(() -> link.read(got, 0, got.length, Duration.ofMinutes(1)));
+        } finally {
+            links.close();
+            plain.close();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_dial_leaves_from_the_address_that_is_named() {
+        Multiaddr there = listen("/ip4/127.0.0.1/tcp/0").addresses().getFirst();
+        from.dialFromAddress(IpAddress.parse("127.0.0.9"), there, dialer.acceptor(), (code, reason) -> {});
+        await(listener::isLinked);
+        CompletableFuture<Multiaddr> seen = new CompletableFuture<>();
+        listener.run(link -> seen.complete(link.remoteAddress()));
+        assertThat(seen.join().toString()).startsWith("/ip4/127.0.0.9/");
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.starling.peer.link;
 
 import dev.starling.encoding.Multiaddr;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A byte stream to another peer: ordered, without losses. Used on its loop only. Its handler is never called inside one
@@ -40,4 +42,14 @@ public interface Link {
      * LinkHandler#received} nor {@link LinkHandler#ended} is called; {@link LinkHandler#closed} may be.
      */
     void reading(boolean wanted);
+
+    /**
+     * Takes the bytes away from the loop, for whoever moves very many on one connection. The handler gets none after that, and of these
+     * methods only {@link #abort()} is left, which frees the socket.
+     *
+     * @param then told once, on the loop; empty where this link cannot do that and stays as it is
+     */
+    default void detach(Consumer<Optional<DetachedLink>> then) {
+        then.accept(Optional.empty());
+    }
 }

@@ -1,5 +1,6 @@
 package dev.starling.peer.link;
 
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 
 /**
@@ -51,6 +52,11 @@ public interface Transport {
      */
     default Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromOwnPort(address, connected, failure);
+    }
+
+    /** As {@link #dial}, but from this address of the machine, such as that of a tunnel, or not at all. */
+    default Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, connected, failure);
     }
 
     /** As {@link #dial}, but never from a port on which this side listens: so strangers come, to whom routers have let nothing out. */

@@ -1,0 +1,80 @@
+package dev.starling.net.tcp;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.DetachedLink;
+import io.netty.channel.Channel;
+import io.netty.channel.nio.AbstractNioChannel;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The JDK's socket under a channel that has left its loop. The channel still closes it. */
+final class BlockingSocket implements DetachedLink {
+    private final Socket socket;
+    private final SocketLinks driver;
+
+    private BlockingSocket(Socket socket, SocketLinks driver) {
+        this.socket = socket;
+        this.driver = driver;
+    }
+
+    /** Under epoll there is no socket of the JDK's. */
+    static boolean isUnder(Channel channel) {
+        return channel instanceof AbstractNioChannel;
+    }
+
+    /** Empty where the channel has been closed meanwhile. */
+    static Optional<DetachedLink> of(Channel deregistered, SocketLinks driver) {
+        SocketChannel bare =
+                (SocketChannel) ((AbstractNioChannel) deregistered).unsafe().ch();
+        try {
+            bare.configureBlocking(true);
+        } catch (IOException closed) {
+            return Optional.empty();
+        }
+        return Optional.of(new BlockingSocket(bare.socket(), driver));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length, Duration atMost) {
+        try {
+            socket.setSoTimeout(Math.clamp(atMost.toMillis(), 1, Integer.MAX_VALUE));
+            int count = socket.getInputStream().read(into, offset, length);
+            driver.counts().bytesIn.add(Math.max(0, count));
+            return count;
+        } catch (SocketTimeoutException silent) {
+            throw new PeerException(
+                    PeerException.Code.TIMEOUT, "nothing has come for " + atMost.toSeconds() + " s", silent);
+        } catch (IOException gone) {
+            throw failed("cannot read: ", gone);
+        }
+    }
+
+    @Override
+    public void write(byte[] from, int offset, int length) {
+        try {
+            socket.getOutputStream().write(from, offset, length);
+            driver.counts().bytesOut.add(length);
+        } catch (IOException gone) {
+            throw failed("cannot write: ", gone);
+        }
+    }
+
+    @Override
+    public void finish() {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException gone) {
+            // Whoever reads learns that.
+        }
+    }
+
+    private static PeerException failed(String what, IOException why) {
+        return Thread.currentThread().isInterrupted()
+                ? new PeerException(PeerException.Code.INTERRUPTED, what + "interrupted", why)
+                : new PeerException(PeerException.Code.RESET, what + Fault.text(why), why);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.starling.transfer;
+
+import dev.starling.identity.AesGcm;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.wormhole.WormholeKeys;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * Large records under AES-GCM on a plain link, between two Starlings. A process that has just begun moves bytes twice as fast this way as by
+ * a stream of libp2p: there is little code to compile, and it runs seldom.
+ */
+final class SealedPipe implements Pipe {
+    /** Five of them hold a piece. */
+    static final int RECORD_BYTES_MAX = 205 << 10;
+    /** 16 GiB at most, far below what one key of GCM is good for (RFC 8446 §5.5). */
+    static final int RECORDS_PER_KEY = 1 << 16;
+
+    private static final Duration SIGN_EVERY = Duration.ofSeconds(5);
+    private static final Duration SILENT_FOR = Duration.ofSeconds(30);
+
+    private final Carrier link;
+    private final Direction writing;
+    private final Direction reading;
+    private final byte[] head = new byte[Integer.BYTES];
+    private final byte[] sealed = new byte[RECORD_BYTES_MAX + AesGcm.TAG_BYTES];
+    private final byte[] record = new byte[Integer.BYTES + sealed.length];
+    /** What of a record was not wanted yet. */
+    private ByteBuffer left = ByteBuffer.allocate(0);
+
+    /** One for each side of a meeting: another would use the same keys again. */
+    SealedPipe(Carrier link, WormholeKeys keys, boolean sender) {
+        this.link = link;
+        writing = new Direction(keys, sender);
+        reading = new Direction(keys, !sender);
+        link.patience(SILENT_FOR);
+        link.signOfLife(new byte[Integer.BYTES], SIGN_EVERY);
+    }
+
+    /** The keys of what one side writes. */
+    static final class Direction {
+        private byte[] secret;
+        private AesGcm cipher;
+        private int records;
+
+        Direction(WormholeKeys keys, boolean ofSender) {
+            secret = keys.derive(Transfers.PROTOCOL + (ofSender ? "/sender" : "/receiver"));
+            cipher = cipher(secret);
+        }
+
+        private static AesGcm cipher(byte[] secret) {
+            return new AesGcm(
+                    Arrays.copyOf(secret, AesGcm.KEY_BYTES),
+                    Arrays.copyOfRange(secret, AesGcm.KEY_BYTES, AesGcm.KEY_BYTES + AesGcm.IV_BYTES));
+        }
+
+        /** The number of the next record under its key. */
+        private int next() {
+            if (records == RECORDS_PER_KEY) {
+                secret = Hashes.sha256(secret);
+                cipher = cipher(secret);
+                records = 0;
+            }
+            return records++;
+        }
+
+        /** Writes a whole record to the beginning of {@code record}, and returns its length. */
+        int seal(byte[] from, int offset, int length, byte[] record) {
+            int number = next();
+            ByteBuffer.wrap(record).putInt(length);
+            return Integer.BYTES
+                    + cipher.seal(number, record, 0, Integer.BYTES, from, offset, length, record, Integer.BYTES);
+        }
+
+        /** Whether that is the next record, as it was written. */
+        boolean open(byte[] head, byte[] sealed, int length, byte[] into, int offset) {
+            int number = next();
+            return cipher.open(number, head, 0, head.length, sealed, 0, length + AesGcm.TAG_BYTES, into, offset) >= 0;
+        }
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        if (!left.hasRemaining()) {
+            int count = nextLength();
+            if (count <= length) {
+                open(count, into, offset);
+                return count;
+            }
+            byte[] content = new byte[count];
+            open(count, content, 0);
+            left = ByteBuffer.wrap(content);
+        }
+        int count = Math.min(length, left.remaining());
+        left.get(into, offset, count);
+        return count;
+    }
+
+    private int nextLength() {
+        int length = 0;
+        while (length == 0) {
+            link.readExactly(head, 0, head.length);
+            length = ByteBuffer.wrap(head).getInt();
+        }
+        if (length < 0 || length > RECORD_BYTES_MAX) {
+            throw altered();
+        }
+        return length;
+    }
+
+    private void open(int length, byte[] into, int offset) {
+        link.readExactly(sealed, 0, length + AesGcm.TAG_BYTES);
+        if (!reading.open(head, sealed, length, into, offset)) {
+            throw altered();
+        }
+    }
+
+    private static PeerException altered() {
+        return new PeerException(PeerException.Code.RESET, "a record was altered on its way, or is not the next one");
+    }
+
+    @Override
+    public synchronized void write(byte[] from, int offset, int length) {
+        for (int at = 0; at < length; at += RECORD_BYTES_MAX) {
+            link.write(record, 0, writing.seal(from, offset + at, Math.min(RECORD_BYTES_MAX, length - at), record));
+        }
+    }
+
+    @Override
+    public void close() {
+        link.close();
+    }
+
+    @Override
+    public void abort() {
+        link.abort();
+    }
+
+    @Override
+    public String way() {
+        return link.way();
+    }
+}
