@@ -154,7 +154,7 @@ class Aria2:
         more = ['--check-integrity=true', '--seed-ratio=0.0', '--seed-time=999'] if seed else ['--seed-time=0', '--file-allocation=none']
         self.process = start(
             'aria2c', f'--interface={at}', '--listen-port=50000', '--enable-dht=true', '--enable-dht6=false', '--bt-enable-lpd=false',
-            f'--dir={place}', *more, torrent, stdout=subprocess.DEVNULL)
+            '--dht-entry-point=81.2.3.4:6881', f'--dht-file-path={place}.dht', f'--dir={place}', *more, torrent, stdout=subprocess.DEVNULL)
         return 50000
 
     def whole(self):
@@ -173,7 +173,7 @@ class Transmission:
         with open(f'{home}/settings.json', 'w') as file:
             json.dump({
                 'bind-address-ipv4': at, 'peer-port': 50000, 'rpc-bind-address': at, 'rpc-whitelist-enabled': False,
-                'rpc-host-whitelist-enabled': False, 'dht-enabled': False, 'lpd-enabled': False, 'utp-enabled': False,
+                'rpc-host-whitelist-enabled': False, 'lpd-enabled': False,
                 'port-forwarding-enabled': False, 'download-dir': place, 'ratio-limit-enabled': False}, file)
         start('transmission-daemon', '-f', '-g', home, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.remote = ['transmission-remote', f'{at}:9091']
@@ -261,7 +261,7 @@ for program in LibTorrent, Aria2, Transmission:
     check(f'{n} gives by a magnet link and a UDP tracker', seeds(program, True, addresses['udp']), program.program)
     check(f'{n} fetches by a torrent file and a UDP tracker', leeches(program, False, addresses['udp']), program.program)
     check(f'{n} fetches by a magnet link and an HTTP tracker', leeches(program, True, addresses['http']), program.program)
-check('libtorrent gives without a tracker', seeds(LibTorrent, True, None))
+    check(f'{n} gives without a tracker', seeds(program, True, None), program.program)
 check('libtorrent fetches without a tracker', leeches(LibTorrent, True, None))
 
 check('libtorrent gives by uTP alone', seeds(ByUtp, False, None))
@@ -291,34 +291,39 @@ def padded(place):
 check('a folder that libtorrent has packed for both versions', padded)
 
 
-def by_table(place):
+def by_table(program):
     """Nobody knows anybody but one node of the table."""
-    other = f'{place}/other'
-    with open(other, 'w') as text:
-        text.write('something else')
-    subprocess.run([STARLING, 'torrent', 'create', other, '--output', f'{other}.torrent'], check=True, capture_output=True)
-    node = ['torrent', 'seed', f'{other}.torrent', '--files', other, '--host', '81.2.3.4', '--port', '6881', '--private']
-    Starling(*node).event('seeding')
-    file, magnet = create(place)
-    Starling('torrent', 'seed', file, '--files', f'{source}/holiday', '--host', '81.2.3.2', '--port', '6881', '--private', '--dht', '81.2.3.4:6881').event('seeding')
-    # Ours first: once it has come, the seed has told the table of itself.
-    os.mkdir(f'{place}/ours')
-    Starling('torrent', 'get', magnet, '--output', f'{place}/ours', '--host', '81.2.3.3', '--private', '--dht', '81.2.3.4:6881').event('received')
-    one = ByTable()
-    os.mkdir(f'{place}/theirs')
-    one.open('81.2.3.1', magnet, f'{place}/theirs', None, False)
+    def body(place):
+        other = f'{place}/other'
+        with open(other, 'w') as text:
+            text.write('something else')
+        subprocess.run([STARLING, 'torrent', 'create', other, '--output', f'{other}.torrent'], check=True, capture_output=True)
+        node = ['torrent', 'seed', f'{other}.torrent', '--files', other, '--host', '81.2.3.4', '--port', '6881', '--private']
+        Starling(*node).event('seeding')
+        file, magnet = create(place)
+        Starling('torrent', 'seed', file, '--files', f'{source}/holiday', '--host', '81.2.3.2', '--port', '6881', '--private', '--dht', '81.2.3.4:6881').event('seeding')
+        # Ours first: once it has come, the seed has told the table of itself.
+        os.mkdir(f'{place}/ours')
+        Starling('torrent', 'get', magnet, '--output', f'{place}/ours', '--host', '81.2.3.3', '--private', '--dht', '81.2.3.4:6881', '--dht-read-only').event('received')
+        one = program()
+        os.mkdir(f'{place}/theirs')
+        one.open('81.2.3.1', magnet, f'{place}/theirs', None, False)
 
-    def whole():
-        # By itself it asks once in a quarter of an hour, and the first time before it knows a node.
-        one.handle.force_dht_announce()
-        time.sleep(1)
-        return one.whole()
+        def whole():
+            if program is ByTable:
+                # By itself it asks once in a quarter of an hour, and the first time before it knows a node.
+                one.handle.force_dht_announce()
+            time.sleep(1)
+            return one.whole()
 
-    until('libtorrent has it', whole)
-    one.close()
+        until(f'{one.name} has it', whole)
+        one.close()
+    return body
 
 
-check('Starling and libtorrent find a seed by the distributed table', by_table)
+# Transmission asks the table only once it knows nine nodes.
+for program in ByTable, Aria2:
+    check(f'Starling and {program.name} find a seed by the distributed table', by_table(program), program.program)
 
 tracker.process.terminate()
 shutil.rmtree(folder, ignore_errors=True)

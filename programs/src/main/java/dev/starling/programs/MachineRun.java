@@ -58,8 +58,24 @@ public final class MachineRun<I, O> implements AutoCloseable {
 
     /** Handles an input, now or as soon as those before it are done. Never blocks. */
     public void give(I input) {
+        give(input, INBOX_MAX);
+    }
+
+    /** The same, and never dropped: for who holds its sources back by {@link #waiting}. */
+    public void giveSurely(I input) {
+        give(input, Integer.MAX_VALUE);
+    }
+
+    /** How many inputs wait for those before them. */
+    public int waiting() {
         synchronized (inbox) {
-            if (closed || inbox.size() >= INBOX_MAX) {
+            return inbox.size();
+        }
+    }
+
+    private void give(I input, int waitingMax) {
+        synchronized (inbox) {
+            if (closed || inbox.size() >= waitingMax) {
                 return;
             }
             inbox.add(input);

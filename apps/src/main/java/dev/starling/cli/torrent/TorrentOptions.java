@@ -55,6 +55,9 @@ final class TorrentOptions {
     @Option(names = "--no-dht", order = 15, description = "Stay out of the distributed table.")
     private boolean alone;
 
+    @Option(names = "--dht-read-only", order = 15, description = "Ask the table, and answer nobody: less traffic.")
+    private boolean onlyReads;
+
     @Option(
             names = "--private",
             order = 16,
@@ -72,6 +75,9 @@ final class TorrentOptions {
         }
         if (alone && !nodes.isEmpty()) {
             throw command.usage("--dht names a node to begin with, and --no-dht wants none: leave out one of them");
+        }
+        if (alone && onlyReads) {
+            throw command.usage("--dht-read-only asks the table, and --no-dht does not: leave out one of them");
         }
         for (String node : nodes) {
             if (!node.matches("\\S+:[0-9]{1,5}")) {
@@ -110,6 +116,10 @@ final class TorrentOptions {
     TorrentConfig config() {
         TorrentConfig config = TorrentConfig.DEFAULT.uploading(uploadLimit).nearby(nearby);
         return alone ? config : config.withDht();
+    }
+
+    boolean onlyReads() {
+        return onlyReads;
     }
 
     /** Nodes of the distributed table to begin with, by name or address. */

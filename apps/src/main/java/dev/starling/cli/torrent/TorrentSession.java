@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.Waiting;
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -15,11 +16,14 @@ import dev.starling.programs.bittorrent.TorrentClient;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** One command's BitTorrent program, and waiting that Ctrl-C ends. */
 final class TorrentSession implements AutoCloseable {
     private static final Duration LONG = Duration.ofDays(3650);
+
+    private static final Duration NAMES_AGAIN = Duration.ofSeconds(30);
 
     private final Stop stop;
     private final World world;
@@ -37,8 +41,11 @@ final class TorrentSession implements AutoCloseable {
         World world = shell.worlds().open(console::note);
         try {
             TorrentClient client = listen(world, options, command);
+            if (options.onlyReads()) {
+                client.onlyReadDht();
+            }
             for (String node : options.nodes()) {
-                world.spawn("looks up " + node, () -> meet(shell, client, node));
+                world.spawn("looks up " + node, () -> meet(shell, world, client, node));
             }
             return new TorrentSession(stop, world, client);
         } catch (RuntimeException | Error e) {
@@ -47,11 +54,18 @@ final class TorrentSession implements AutoCloseable {
         }
     }
 
-    /** A name that is not found is no fault: there are others, and trackers. */
-    private static void meet(Shell shell, TorrentClient client, String node) {
+    /** A name that is not found is no fault: there are others, and trackers. The network may not be up yet, so it is asked for again. */
+    private static void meet(Shell shell, World world, TorrentClient client, String node) {
         int colon = node.lastIndexOf(':');
         int port = Integer.parseInt(node.substring(colon + 1));
-        shell.worlds().lookUp(node.substring(0, colon)).ifPresent(ip -> client.meet(List.of(new Endpoint(ip, port))));
+        while (!Thread.currentThread().isInterrupted() && client.dhtNodes() == 0) {
+            Optional<IpAddress> ip = shell.worlds().lookUp(node.substring(0, colon));
+            if (ip.isPresent()) {
+                client.meet(List.of(new Endpoint(ip.get(), port)));
+                return;
+            }
+            world.<Boolean>pending().await(NAMES_AGAIN);
+        }
     }
 
     private static TorrentClient listen(World world, TorrentOptions options, CliCommand command) {

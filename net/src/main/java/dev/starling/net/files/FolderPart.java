@@ -125,13 +125,13 @@ final class FolderPart implements Store.Part {
     }
 
     /** Whether something has the names that are needed here, and was not left by an attempt at the same. */
-    static boolean inTheWay(Path folder, String name, Listing listing) {
+    static boolean inTheWay(Path folder, String name, Listing listing, int pieceBytes) {
         Path record = folder.resolve(name + DownloadFolder.PART + ".has");
         if (!Files.exists(record)) {
             return Files.exists(folder.resolve(name + DownloadFolder.PART));
         }
         try (InputStream in = Files.newInputStream(record)) {
-            return !Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, listing.pieceBytes()));
+            return !Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, pieceBytes));
         } catch (IOException unknown) {
             return true;
         }

@@ -83,6 +83,10 @@ final class DatagramPort implements AutoCloseable {
         run.command(new TorrentPort.Wish.Table(new DhtWish.Seek(infoHash, port)));
     }
 
+    void onlyRead() {
+        run.command(new TorrentPort.Wish.Table(new DhtWish.OnlyRead()));
+    }
+
     void forget(Bytes infoHash) {
         run.command(new TorrentPort.Wish.Table(new DhtWish.Forget(infoHash)));
     }

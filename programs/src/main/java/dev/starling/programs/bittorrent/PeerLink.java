@@ -10,6 +10,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -149,6 +150,11 @@ final class PeerLink implements LinkHandler {
 
     void abort() {
         link.loop().execute(link::abort);
+    }
+
+    /** On the link's loop. */
+    void resumeAfter(Duration pause) {
+        link.loop().timer(() -> link.reading(true)).at(link.loop().nowNs() + pause.toNanos());
     }
 
     /** The disk has caught up. */

@@ -53,6 +53,10 @@ public final class Torrent implements AutoCloseable {
             int wrong,
             List<Endpoint> banned) {}
 
+    /** While more messages wait for the machine, connections are held back. */
+    private static final int WAITING_MAX = 256;
+
+    private static final Duration CATCHING_UP = Duration.ofMillis(1);
     private static final Duration WRITING = Duration.ofMillis(100);
     private static final TorrentEvent.State NOTHING = new TorrentEvent.State(0, 0, 0, 0, 0);
 
@@ -124,7 +128,7 @@ public final class Torrent implements AutoCloseable {
         announced = world.pending();
         run = new MachineRun<>(
                 world, new TorrentMachine(config, infoHash, peerId), new TorrentInput.Tick(), random, this::perform);
-        webSeeds = new WebSeeds(world, this::fetch, run::give);
+        webSeeds = new WebSeeds(world, this::fetch, run::giveSurely);
         run.start("a swarm");
     }
 
@@ -144,7 +148,7 @@ public final class Torrent implements AutoCloseable {
         if (!opening.compareAndSet(false, true)) {
             return;
         }
-        run.give(new TorrentInput.Known(known));
+        run.giveSurely(new TorrentInput.Known(known));
         world.spawn("looks at " + known.name(), () -> {
             try {
                 open(known);
@@ -174,7 +178,7 @@ public final class Torrent implements AutoCloseable {
         }
         wholeBefore = there.cardinality() == known.pieces();
         checked.complete(there.cardinality());
-        run.give(new TorrentInput.Opened(known, there));
+        run.giveSurely(new TorrentInput.Opened(known, there));
         if (!wholeBefore) {
             webSeeds.begin(known, nextNumber::getAndIncrement);
         }
@@ -189,7 +193,7 @@ public final class Torrent implements AutoCloseable {
 
     /** @param own whether the user has named them */
     public void found(List<Endpoint> peers, boolean own) {
-        run.give(new TorrentInput.Found(peers, own));
+        run.giveSurely(new TorrentInput.Found(peers, own));
     }
 
     /** A tracker has been told, or could not be. */
@@ -198,7 +202,7 @@ public final class Torrent implements AutoCloseable {
     }
 
     void notReached(Endpoint at) {
-        run.give(new TorrentInput.NotReached(at));
+        run.giveSurely(new TorrentInput.NotReached(at));
     }
 
     /** A connection that speaks of this torrent. */
@@ -206,7 +210,7 @@ public final class Torrent implements AutoCloseable {
         int number = nextNumber.getAndIncrement();
         links.put(number, link);
         numbers.put(link, number);
-        run.give(new TorrentInput.Linked(number, at, dialed, theirs));
+        run.giveSurely(new TorrentInput.Linked(number, at, dialed, theirs));
         return swarm;
     }
 
@@ -217,16 +221,20 @@ public final class Torrent implements AutoCloseable {
 
         @Override
         public void received(PeerLink link, WireMessage message) {
-            run.give(new TorrentInput.Received(number(link), message));
+            run.giveSurely(new TorrentInput.Received(number(link), message));
         }
 
         @Override
         public void served(PeerLink link, int bytes) {
-            run.give(new TorrentInput.Served(number(link), bytes));
+            run.giveSurely(new TorrentInput.Served(number(link), bytes));
         }
 
         @Override
         public boolean isBehind(PeerLink link) {
+            if (run.waiting() > WAITING_MAX) {
+                link.resumeAfter(CATCHING_UP);
+                return true;
+            }
             TorrentDisk known = disk;
             return known != null && known.holdsBack(link);
         }
@@ -237,7 +245,7 @@ public final class Torrent implements AutoCloseable {
             if (number != null) {
                 links.remove(number);
                 servings.remove(number);
-                run.give(new TorrentInput.Unlinked(number));
+                run.giveSurely(new TorrentInput.Unlinked(number));
             }
         }
     }
@@ -245,7 +253,7 @@ public final class Torrent implements AutoCloseable {
     private final class Disk implements TorrentDisk.Watch {
         @Override
         public void checked(int piece, boolean right) {
-            run.give(new TorrentInput.Checked(piece, right));
+            run.giveSurely(new TorrentInput.Checked(piece, right));
         }
 
         @Override
@@ -353,7 +361,7 @@ public final class Torrent implements AutoCloseable {
                 if (data != null && to != null) {
                     to.send(data, bytes);
                 } else {
-                    run.give(new TorrentInput.Served(peer, bytes));
+                    run.giveSurely(new TorrentInput.Served(peer, bytes));
                 }
             }
         }

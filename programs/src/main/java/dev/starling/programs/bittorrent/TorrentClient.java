@@ -14,6 +14,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
+import dev.starling.programs.TimelyDial;
 import dev.starling.transfer.Store;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ public final class TorrentClient implements AutoCloseable {
     private final World world;
     private final TorrentConfig config;
     private final LinkDriver links;
+    private final IpAddress from;
     private final Endpoint listening;
     private final SplittableRandom random;
     private final Bytes peerId;
@@ -48,6 +50,7 @@ public final class TorrentClient implements AutoCloseable {
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
         peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
+        from = own(listen);
         links = world.links();
         try {
             listening = links.listen(listen, link -> PeerLink.accepted(link, new Visitor()))
@@ -58,13 +61,13 @@ public final class TorrentClient implements AutoCloseable {
             this.config = config.at(listening.port());
             port = new DatagramPort(
                     world,
-                    new Endpoint(own(listen), listening.port()),
+                    new Endpoint(from, listening.port()),
                     config.dht(),
                     config.privateAddresses(),
                     links.home(),
                     link -> PeerLink.accepted(link, new Visitor()),
                     this::found);
-            trackers = new Trackers(world, links, own(listen), random.nextInt(), config.privateAddresses());
+            trackers = new Trackers(world, links, from, random.nextInt(), config.privateAddresses());
         } catch (PeerException e) {
             links.close();
             throw e;
@@ -182,6 +185,11 @@ public final class TorrentClient implements AutoCloseable {
         }
     }
 
+    /** From now on the distributed table is only asked: nobody is answered, and nobody keeps us in mind (BEP 43). */
+    public void onlyReadDht() {
+        port.onlyRead();
+    }
+
     /** How many nodes of the distributed table have answered the last search. */
     public int dhtNodes() {
         return port.answers();
@@ -213,8 +221,10 @@ public final class TorrentClient implements AutoCloseable {
         if (way == Way.BY_DATAGRAMS) {
             port.dial(at, link -> dialed(link, torrent, at, infoHash, way), (code, reason) -> torrent.notReached(at));
         } else {
-            links.dial(
-                    Multiaddr.of(at, "tcp"),
+            TimelyDial.begin(
+                    links,
+                    from,
+                    at,
                     link -> dialed(link, torrent, at, infoHash, way),
                     (code, reason) -> dial(torrent, at, infoHash, Way.BY_DATAGRAMS));
         }

@@ -20,6 +20,7 @@ import dev.starling.tables.RateTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,13 @@ public final class TrackerServer implements AutoCloseable {
 
     /** One question by HTTP. */
     private final class Asked implements ByteLink.Talk {
+        private static final Duration WITHIN = Duration.ofSeconds(15);
+
+        @Override
+        public void begin(ByteLink link) {
+            link.within(WITHIN);
+        }
+
         @Override
         public void received(ByteLink link, ByteBuffer data) {
             String head = StandardCharsets.ISO_8859_1.decode(data.duplicate()).toString();

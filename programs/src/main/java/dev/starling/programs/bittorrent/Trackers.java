@@ -170,7 +170,8 @@ final class Trackers implements AutoCloseable {
     }
 
     /** Who writes a torrent must not make us talk to machines of the user's own network. */
-    private boolean mayBeAsked(IpAddress ip) {
+    private boolean mayBeAsked(IpAddress named) {
+        IpAddress ip = named.leadsTo();
         return privateAddresses || !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
     }
 

@@ -1,12 +1,12 @@
 package dev.starling.programs.gnutella;
 
 import dev.starling.core.Endpoint;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.gnutella.GnutellaMessage.QueryHit;
 import dev.starling.gnutella.Guid;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
+import dev.starling.programs.TimelyDial;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
 import dev.starling.programs.transfer.Way;
@@ -56,8 +56,9 @@ final class Calls {
                 await(hit, caller, ask, index);
                 return;
             }
-            links.dial(
-                    Multiaddr.of(hit.address(), "tcp"),
+            TimelyDial.begin(
+                    links,
+                    hit.address(),
                     link -> ByteLink.begin(link, caller.talk(false)),
                     (code, reason) -> await(hit, caller, ask, index));
         };
@@ -72,7 +73,11 @@ final class Calls {
         links.home().execute(() -> {
             LinkLoop.Timer timer = links.home().timer(() -> {
                 if (waiting.remove(servent, caller)) {
-                    caller.unreachable(hit.address() + " cannot be reached, and did not connect when it was asked to");
+                    caller.unreachable(hit.address()
+                            + (permitted.test(hit.address()) || hit.firewalled()
+                                    ? " cannot be reached"
+                                    : " is connected to with --private only")
+                            + ", and did not connect when it was asked to");
                 }
             });
             timer.at(links.home().nowNs() + PATIENCE.toNanos());
@@ -96,8 +101,9 @@ final class Calls {
             calling.decrementAndGet();
             return;
         }
-        links.dial(
-                Multiaddr.of(address, "tcp"),
+        TimelyDial.begin(
+                links,
+                address,
                 link -> {
                     calling.decrementAndGet();
                     String words = "GIV " + index + ":" + self.toString().toUpperCase(Locale.ROOT) + "/file\n\n";

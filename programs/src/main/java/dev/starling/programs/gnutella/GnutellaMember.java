@@ -92,14 +92,12 @@ public final class GnutellaMember implements AutoCloseable {
     public GnutellaMember(World world, Plan plan, Optional<SharedFiles> shared, SplittableRandom random, Watch watch) {
         this.watch = watch;
         this.random = random;
-        boolean amongFriends = !plan.first.isEmpty()
-                && plan.first.stream()
-                        .allMatch(one -> one.ip().isPrivate() || one.ip().isLoopback());
+
         servent = new Servent(
                 world,
                 0,
                 plan.position.role,
-                new Servent.Manners(plan.listen, true, plan.nearby || amongFriends, plan.firewalled, PAUSE),
+                new Servent.Manners(plan.listen, true, plan.nearby, plan.firewalled, PAUSE),
                 shared.<Library>map(files -> files).orElse(Library.EMPTY),
                 shared.<OwnFiles>map(files -> files).orElse(OwnFiles.NONE),
                 random.split(),

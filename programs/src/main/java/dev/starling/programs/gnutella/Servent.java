@@ -26,6 +26,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRun;
+import dev.starling.programs.TimelyDial;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
@@ -76,7 +77,7 @@ public final class Servent implements AutoCloseable {
      *
      * @param listen where it takes connections
      * @param modern whether links are compressed where the other side can, and ultrapeers have many neighbours and ask them in turn
-     * @param nearby whether strangers may name private addresses; else only while all neighbours have such ones
+     * @param nearby whether strangers may name private addresses; else only that of a neighbour
      * @param firewalled whether it says that nobody can connect to it
      * @param pause before it tries others, where somebody was not there
      */
@@ -110,6 +111,9 @@ public final class Servent implements AutoCloseable {
             };
         }
     }
+
+    /** Below it, servers of other kinds listen. */
+    private static final int PORT_MIN = 1024;
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
     private static final int DISCOVER_TTL = 2;
@@ -265,21 +269,17 @@ public final class Servent implements AutoCloseable {
 
     /** Whether a stranger's word is enough to connect there. */
     private boolean mayConnect(Endpoint other) {
-        IpAddress ip = other.ip();
+        IpAddress ip = other.ip().leadsTo();
         if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(told)) {
             return false;
         }
-        return manners.nearby || !isNear(ip) || isNearby();
+        // A neighbour next door passes on what the whole internet says.
+        return manners.nearby || !(ip.isPrivate() || ip.isLoopback()) || (other.port() >= PORT_MIN && isNeighbour(ip));
     }
 
-    private static boolean isNear(IpAddress ip) {
-        return ip.isPrivate() || ip.isLoopback();
-    }
-
-    private synchronized boolean isNearby() {
-        return !neighbours.isEmpty()
-                && neighbours.values().stream()
-                        .allMatch(one -> isNear(one.contact().address().ip()));
+    private synchronized boolean isNeighbour(IpAddress ip) {
+        return neighbours.values().stream()
+                .anyMatch(one -> one.contact().address().ip().equals(ip));
     }
 
     private final class Self implements GnutellaMachine.Self {
@@ -340,8 +340,9 @@ public final class Servent implements AutoCloseable {
             }
         }
         for (Endpoint other : chosen) {
-            links.dial(
-                    Multiaddr.of(other, "tcp"),
+            TimelyDial.begin(
+                    links,
+                    other,
                     link -> ByteLink.begin(link, ServentLink.made(new Own(Optional.of(other)), link.remoteAddress())),
                     (code, reason) -> over(other, reason));
         }

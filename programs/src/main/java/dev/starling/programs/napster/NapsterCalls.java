@@ -2,7 +2,6 @@ package dev.starling.programs.napster;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.gnutella.transfer.UploadMachine.Offered;
 import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterMessage;
@@ -11,6 +10,7 @@ import dev.starling.napster.NapsterUpload;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
+import dev.starling.programs.TimelyDial;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
 import dev.starling.programs.transfer.Way;
@@ -101,8 +101,9 @@ final class NapsterCalls {
             mine.caller.unreachable(where.nick() + " is at the private address " + owner);
             return true;
         }
-        links.dial(
-                Multiaddr.of(owner, "tcp"),
+        TimelyDial.begin(
+                links,
+                owner,
                 link -> ByteLink.begin(link, mine.caller.talk(false)),
                 (code, reason) -> mine.caller.unreachable(reason));
         return true;
@@ -134,18 +135,19 @@ final class NapsterCalls {
     }
 
     private void bring(Endpoint other, long number, Offered file) {
-        links.dial(
-                Multiaddr.of(other, "tcp"),
+        TimelyDial.begin(
+                links,
+                other,
                 link -> ByteLink.begin(
                         link, UploadTalk.napster(files, NapsterUpload.calling(self.nick(), number, file))),
                 (code, reason) -> {});
     }
 
-    /** A server of the internet is not to send us into our own network. */
+    /** A server of the internet is not to send us into our own network, nor one of that network to this machine. */
     private boolean mayConnect(Endpoint other) {
-        IpAddress ip = other.ip();
+        IpAddress ip = other.ip().leadsTo();
         boolean near = ip.isPrivate() || ip.isLoopback();
-        boolean serverNear = server.ip().isPrivate() || server.ip().isLoopback();
+        boolean serverNear = server.ip().isLoopback() || (server.ip().isPrivate() && !ip.isLoopback());
         return !ip.isAny() && !ip.isMulticastOrReserved() && (!near || serverNear || self.nearby());
     }
 

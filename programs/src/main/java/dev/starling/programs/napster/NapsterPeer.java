@@ -13,6 +13,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRun;
+import dev.starling.programs.TimelyDial;
 import dev.starling.programs.Traffic;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.Way;
@@ -150,8 +151,9 @@ public final class NapsterPeer implements AutoCloseable {
 
     /** Connects to the server, logs in, and says what it shares. */
     public void join() {
-        links.dial(
-                Multiaddr.of(server, "tcp"),
+        TimelyDial.begin(
+                links,
+                server,
                 link -> {
                     ByteLink made = ByteLink.begin(
                             link,

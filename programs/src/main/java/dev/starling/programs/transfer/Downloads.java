@@ -2,13 +2,13 @@ package dev.starling.programs.transfer;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Machine;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.gnutella.transfer.DownloadMachine;
 import dev.starling.gnutella.transfer.TransferInput;
 import dev.starling.gnutella.transfer.TransferOutput;
 import dev.starling.napster.NapsterDownload;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
+import dev.starling.programs.TimelyDial;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Queue;
@@ -155,8 +155,9 @@ public final class Downloads {
                 over(failed);
                 return;
             }
-            links.dial(
-                    Multiaddr.of(source, "tcp"),
+            TimelyDial.begin(
+                    links,
+                    source,
                     link -> ByteLink.begin(
                             link, new FetchTalk(protocol.client(source, file, offset), this, Duration.ZERO)),
                     (code, reason) -> next());

@@ -65,6 +65,19 @@ class TorrentSwarmTest {
     }
 
     @Test
+    void addresses_that_never_answer_hold_it_up_for_seconds_and_not_for_minutes() {
+        Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
+        List<Endpoint> all = new ArrayList<>();
+        for (int i = 1; i <= 16; i++) {
+            all.add(Endpoint.parse("81.2.3." + i + ":6881"));
+        }
+        all.add(seed(MemoryFiles.of(film, PIECE)));
+        fetched.found(all, false);
+
+        assertThat(fetched.complete().await(Duration.ofSeconds(30))).isPresent();
+    }
+
+    @Test
     void many_give_it_to_each_other() {
         world.bandwidth(8_000_000, 256 << 10);
         TorrentClient first = client();

@@ -74,6 +74,10 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
                 network.seek(seek.infoHash(), seek.port(), env);
                 networkV6.seek(seek.infoHash(), seek.port(), env);
             }
+            case DhtWish.OnlyRead only -> {
+                network.onlyReads = true;
+                networkV6.onlyReads = true;
+            }
             case DhtWish.Forget forget -> {
                 network.forget(forget.infoHash());
                 networkV6.forget(forget.infoHash());

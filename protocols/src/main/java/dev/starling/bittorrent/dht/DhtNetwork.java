@@ -49,6 +49,8 @@ final class DhtNetwork {
     /** Whether the other network is to be told of as well, since hardly anybody is known there. */
     boolean helping;
 
+    boolean onlyReads;
+
     private int number;
     private long againNs = Env.NEVER;
 
@@ -131,8 +133,9 @@ final class DhtNetwork {
 
     /** Asks for what is close to the lookup's target, or to ourselves. */
     private void ask(@Nullable Lookup lookup, DhtNode node, Env<? super DatagramOutput<DhtNews>> env) {
-        if (questions.size() >= QUESTIONS_MAX) {
-            questions.remove(questions.keySet().iterator().next());
+        // A lookup has few under way, and would wait for ever for one that is forgotten.
+        if (lookup == null && questions.size() >= QUESTIONS_MAX) {
+            return;
         }
         Bytes asked = lookup != null && lookup.peers
                 ? send(node.at(), "get_peers", Map.of("info_hash", Bencode.bytes(lookup.target)), env)
@@ -156,14 +159,19 @@ final class DhtNetwork {
         if (helping && (said.containsKey("target") || method.equals("get_peers"))) {
             all.put("want", Bencode.list(List.of(Bencode.text("n4"), Bencode.text("n6"))));
         }
-        env.out(new DatagramOutput.Send<>(
-                0,
-                to,
-                Bencode.table(Map.of(
-                        "t", Bencode.bytes(transaction),
-                        "y", Bencode.text("q"),
-                        "q", Bencode.text(method),
-                        "a", Bencode.table(all)))));
+        Map<String, byte[]> message = new TreeMap<>(Map.of(
+                "t",
+                Bencode.bytes(transaction),
+                "y",
+                Bencode.text("q"),
+                "q",
+                Bencode.text(method),
+                "a",
+                Bencode.table(all)));
+        if (onlyReads) {
+            message.put("ro", Bencode.number(1));
+        }
+        env.out(new DatagramOutput.Send<>(0, to, Bencode.table(message)));
         return transaction;
     }
 
@@ -177,6 +185,9 @@ final class DhtNetwork {
         // Somebody is here, whoever has found whom.
         againNs = Math.min(againNs, env.nowNs() + AGAIN_NS);
         if (message.text("y", "").equals("q")) {
+            if (onlyReads) {
+                return List.of();
+            }
             // Who only reads answers nobody, and has no place in a table (BEP 43).
             int greeting = message.number("ro", 0) == 1
                     ? 0
@@ -265,6 +276,7 @@ final class DhtNetwork {
      */
     private int greet(Bytes id, DatagramInput.Received<DhtWish> in, Env<? super DatagramOutput<DhtNews>> env) {
         boolean known = id.length() != DhtNode.ID_BYTES
+                || questions.size() >= QUESTIONS_MAX / 10
                 || !table.hasRoom(new DhtNode(id, in.from()))
                 || in.data().length < PING_BYTES
                 || questions.values().stream().anyMatch(one -> one.node().at().equals(in.from()));
@@ -278,7 +290,7 @@ final class DhtNetwork {
     }
 
     private boolean isUsual(Endpoint at) {
-        IpAddress ip = at.ip();
+        IpAddress ip = at.ip().leadsTo();
         return at.port() > 0
                 && !ip.isAny()
                 && !ip.isMulticastOrReserved()

@@ -16,6 +16,9 @@ public sealed interface DhtWish {
      */
     record Seek(Bytes infoHash, int port) implements DhtWish {}
 
+    /** Answers nobody from now on, and says so in its questions (BEP 43). */
+    record OnlyRead() implements DhtWish {}
+
     /** Looks no more. */
     record Forget(Bytes infoHash) implements DhtWish {}
 }

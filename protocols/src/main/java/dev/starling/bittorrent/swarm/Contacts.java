@@ -56,7 +56,7 @@ final class Contacts {
     }
 
     private boolean isUsual(Endpoint at) {
-        IpAddress ip = at.ip();
+        IpAddress ip = at.ip().leadsTo();
         return privateAddresses || (at.port() >= PORT_MIN && !ip.isPrivate() && !ip.isLoopback());
     }
 

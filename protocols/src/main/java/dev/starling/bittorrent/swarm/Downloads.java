@@ -14,12 +14,14 @@ final class Downloads {
     private static final long UNASKED_MAX = 4 << 20;
 
     private final Collection<Partner> partners;
+    private final Blame blame;
     private long received;
     private long wasted;
 
     /** @param partners all that are connected, as they come and go */
-    Downloads(Collection<Partner> partners) {
+    Downloads(Collection<Partner> partners, Blame blame) {
         this.partners = partners;
+        this.blame = blame;
     }
 
     long received() {
@@ -101,7 +103,11 @@ final class Downloads {
         from.cameAtNs = env.nowNs();
         from.tradedAtNs = env.nowNs();
         from.slow = false;
-        switch (picker.came(block, from.peer)) {
+        Picker.Arrival arrival = picker.came(block);
+        if (arrival != Picker.Arrival.KNOWN) {
+            blame.came(from, data);
+        }
+        switch (arrival) {
             case KNOWN -> wasted += data.length();
             case NEW -> env.out(new TorrentOutput.Write(data));
             case NEW_ASKED_OF_MORE -> {

@@ -87,7 +87,7 @@ final class Metadata {
                 || partner.metadataBytes > BYTES_MAX
                 || fetches.size() >= GIVERS_MAX
                 || partner.metadataAgainNs > nowNs
-                || fetches.containsKey(partner.peer)) {
+                || fetches.values().stream().anyMatch(one -> one.from.home.equals(partner.home))) {
             return List.of();
         }
         Fetch fetch = new Fetch(partner, nowNs);

@@ -6,6 +6,7 @@ import dev.starling.bittorrent.wire.WireMessage.Block;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -23,6 +24,8 @@ final class Partner implements Slots.Candidate {
     final boolean dialed;
     final WireHandshake theirs;
     final long sinceNs;
+    /** Who it is for limits and blame: its address, of IPv6 the network. */
+    final String home;
 
     // What they have. Until the torrent is known, their words are kept as they came.
     final BitSet has = new BitSet();
@@ -89,6 +92,9 @@ final class Partner implements Slots.Candidate {
         this.at = at;
         this.dialed = dialed;
         this.theirs = theirs;
+        // On this machine many peers have one address, and web servers are known by no address at all.
+        IpAddress ip = at.ip();
+        home = ip.isLoopback() || ip.isAny() ? theirs.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
         sinceNs = nowNs;
         heardAtNs = nowNs;
         saidAtNs = nowNs;

@@ -2,14 +2,10 @@ package dev.starling.bittorrent.swarm;
 
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.wire.WireMessage.Block;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +45,6 @@ final class Picker {
         final int piece;
         final int[] askers;
         final BitSet came = new BitSet();
-        final Set<Integer> givers = new TreeSet<>();
         /** Who gives it at present. */
         int giver = NONE;
         /** How many blocks nobody was asked for. */
@@ -225,14 +220,13 @@ final class Picker {
         NEW_ASKED_OF_MORE,
     }
 
-    Arrival came(Block block, int from) {
+    Arrival came(Block block) {
         Begun one = begun.get(block.piece());
         int number = block.begin() / BLOCK_BYTES;
         if (one == null || one.came.get(number)) {
             return Arrival.KNOWN;
         }
         one.came.set(number);
-        one.givers.add(from);
         one.askers[number]--;
         return one.askers[number] > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
     }
@@ -248,11 +242,11 @@ final class Picker {
         have.set(piece);
     }
 
-    /** Forgets what came of a piece; who has given it. */
-    List<Integer> wrong(int piece) {
+    /** Forgets what came of a piece; whether anything had. */
+    boolean wrong(int piece) {
         Begun one = begun.remove(piece);
         missing.set(piece);
         fromOne.set(piece);
-        return one == null ? List.of() : new ArrayList<>(one.givers);
+        return one != null;
     }
 }

@@ -20,6 +20,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private static final long SECOND = 1_000_000_000L;
     private static final long ROUND_NS = 10 * SECOND;
     private static final int LUCKY_ROUNDS = 3;
+    private static final int PER_HOME_MAX = 4;
     private static final long CONTACTS_NS = 60 * SECOND;
     private static final long NUDGE_NS = SECOND;
     private static final long ALIVE_NS = 100 * SECOND;
@@ -34,8 +35,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private final Slots slots;
     private final Uploads uploads;
     private final Map<Integer, Partner> partners = new LinkedHashMap<>();
-    private final Downloads downloads = new Downloads(partners.values());
     private final Blame blame = new Blame();
+    private final Downloads downloads = new Downloads(partners.values(), blame);
     private @Nullable Picker picker;
     private boolean secret;
     private int dialing;
@@ -140,7 +141,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             partner.reachedAt = same.address().port();
             drop(same, "connected already", env);
         }
-        if (blame.isBanned(partner) || partners.size() >= config.peersMax()) {
+        long housemates = partners.values().stream()
+                .filter(one -> one.home.equals(partner.home))
+                .count();
+        if (blame.isBanned(partner) || partners.size() >= config.peersMax() || housemates >= PER_HOME_MAX) {
             contacts.left(in.at(), true, env.nowNs());
             env.out(new TorrentOutput.Drop(in.peer(), "no place"));
             return;
@@ -378,7 +382,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     /** Takes in what they said to have at the beginning. */
     private void has(Partner partner, Env<? super TorrentOutput> env) {
         Picker known = picker;
-        if (known == null) {
+        if (known == null || partner.has.cardinality() == known.pieces()) {
             return;
         }
         int pieces = known.pieces();
@@ -435,8 +439,13 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         if (known == null || known.has(in.piece())) {
             return;
         }
+        if (blame.checked(in.piece(), in.right())) {
+            partners.values().stream().filter(blame::isBanned).toList().forEach(one -> ban(one, env));
+        }
         if (!in.right()) {
-            wrong(in.piece(), known, env);
+            downloads.waste(known.wrong(in.piece()) ? known.bytesOf(in.piece()) : 0);
+            env.out(new TorrentOutput.Notify(new TorrentEvent.Wrong(in.piece())));
+            downloads.askAll(known, env);
             return;
         }
         known.right(in.piece());
@@ -458,20 +467,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    private void wrong(int piece, Picker known, Env<? super TorrentOutput> env) {
-        List<Integer> givers = known.wrong(piece);
-        downloads.waste(givers.isEmpty() ? 0 : known.bytesOf(piece));
-        env.out(new TorrentOutput.Notify(new TorrentEvent.Wrong(piece)));
-        Partner only = givers.size() == 1 ? partners.get(givers.getFirst()) : null;
-        if (only != null) {
-            blame.wrong(only);
-            if (blame.isBanned(only)) {
-                env.out(new TorrentOutput.Notify(new TorrentEvent.Banned(only.at)));
-                contacts.forget(only.address());
-                drop(only, "has given wrong pieces", env);
-            }
-        }
-        downloads.askAll(known, env);
+    private void ban(Partner partner, Env<? super TorrentOutput> env) {
+        env.out(new TorrentOutput.Notify(new TorrentEvent.Banned(partner.at)));
+        contacts.forget(partner.address());
+        drop(partner, "has given wrong pieces", env);
     }
 
     // ---- what they ask for

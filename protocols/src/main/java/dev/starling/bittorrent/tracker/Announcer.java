@@ -3,6 +3,7 @@ package dev.starling.bittorrent.tracker;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Which tracker is told what, and when: one of each tier, the next one where it does not answer (BEP 12). */
@@ -12,6 +13,8 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     private static final int AGAIN_MAX_SECONDS = 86_400;
     private static final int FAILED_SECONDS = 30;
     private static final int DOUBLINGS_MAX = 5;
+    /** Each takes a socket, and memory for its answer. */
+    private static final int AT_ONCE = 32;
 
     /** What it is told. */
     public sealed interface Input {
@@ -59,6 +62,9 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     @Override
     public long deadlineNs() {
         long next = Env.NEVER;
+        if (asking() >= AT_ONCE) {
+            return next;
+        }
         for (Tier tier : tiers) {
             next = running && !tier.asking ? Math.min(next, tier.nextNs) : next;
         }
@@ -78,8 +84,8 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
                         tier.trackers.set(i, tier.trackers.get(j));
                         tier.trackers.set(j, one);
                     }
-                    ask(tier, Announce.Event.STARTED, env);
                 }
+                askDue(env);
             }
             case Input.Answered in -> tiers.forEach(tier -> answered(tier, in, env.nowNs()));
             case Input.Failed in -> tiers.forEach(tier -> failed(tier, in.tracker(), env));
@@ -88,14 +94,22 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
                 running = false;
                 tell(Announce.Event.STOPPED, env);
             }
-            case Input.Tick _ -> {
-                for (Tier tier : tiers) {
-                    if (running && !tier.asking && tier.nextNs <= env.nowNs()) {
-                        ask(tier, tier.started ? Announce.Event.NONE : Announce.Event.STARTED, env);
-                    }
-                }
-            }
+            case Input.Tick _ -> askDue(env);
         }
+    }
+
+    private long asking() {
+        return tiers.stream().filter(tier -> tier.asking).count();
+    }
+
+    /** Those first that have waited longest. */
+    private void askDue(Env<? super Ask> env) {
+        tiers.stream()
+                .filter(tier -> running && !tier.asking && tier.nextNs <= env.nowNs())
+                .sorted(Comparator.comparingLong(tier -> tier.nextNs))
+                .limit(AT_ONCE - asking())
+                .toList()
+                .forEach(tier -> ask(tier, tier.started ? Announce.Event.NONE : Announce.Event.STARTED, env));
     }
 
     private static void ask(Tier tier, Announce.Event event, Env<? super Ask> env) {
@@ -103,13 +117,12 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         env.out(new Ask(tier.trackers.get(tier.at), event));
     }
 
-    /** To those who know of us. */
+    /** To the first of those who know of us; the others notice by themselves. */
     private void tell(Announce.Event event, Env<? super Ask> env) {
-        for (Tier tier : tiers) {
-            if (tier.started) {
-                env.out(new Ask(tier.trackers.get(tier.at), event));
-            }
-        }
+        tiers.stream()
+                .filter(tier -> tier.started)
+                .limit(AT_ONCE)
+                .forEach(tier -> env.out(new Ask(tier.trackers.get(tier.at), event)));
     }
 
     private static void answered(Tier tier, Input.Answered in, long nowNs) {

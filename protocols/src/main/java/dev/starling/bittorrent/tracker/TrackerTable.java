@@ -49,17 +49,19 @@ public final class TrackerTable {
         }
         swarms.put(asked.infoHash(), swarm, nowNs + KEPT_NS);
         swarm.expire(nowNs);
+        // An id is no secret: whoever has seen it must not speak for its owner.
+        Bytes who = Bytes.concat(asked.peerId(), Bytes.wrap(from.toArray()));
         if (asked.event() == Announce.Event.STOPPED) {
-            swarm.remove(asked.peerId(), nowNs);
+            swarm.remove(who, nowNs);
         } else {
-            swarm.put(asked.peerId(), new Peer(new Endpoint(from, asked.port()), asked.left() == 0), nowNs + KEPT_NS);
+            swarm.put(who, new Peer(new Endpoint(from, asked.port()), asked.left() == 0), nowNs + KEPT_NS);
         }
         List<Endpoint> others = new ArrayList<>();
         List<Endpoint> alike = new ArrayList<>();
         int[] complete = {0};
         swarm.forEach(nowNs, (id, peer) -> {
             complete[0] += peer.complete() ? 1 : 0;
-            if (!id.equals(asked.peerId())) {
+            if (!id.equals(who)) {
                 (asked.left() == 0 && peer.complete() ? alike : others).add(peer.at());
             }
         });

@@ -112,6 +112,32 @@ class DhtMachineTest {
         return elsewhere.stream().map(Datagram::said).toList();
     }
 
+    @Test
+    void who_only_reads_says_so_and_answers_nobody() {
+        DhtMachine node = node("192.0.2.1:6881");
+        give(node, new DatagramInput.Command<>(new DhtWish.OnlyRead()));
+        give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(STRANGER))));
+        run(0);
+
+        assertThat(elsewhere.getFirst().said().number("ro", 0)).isEqualTo(1);
+        assertThat(ask(node, question("ping", Map.of(), false))).isEmpty();
+    }
+
+    @Test
+    void a_search_ends_though_thousands_are_met_meanwhile() {
+        DhtMachine node = node("192.0.2.1:6881");
+        node("192.0.2.2:6881");
+        give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(Endpoint.parse("192.0.2.2:6881")))));
+        run(5);
+        give(node, new DatagramInput.Command<>(new DhtWish.Seek(SWARM, 0)));
+        for (int port = 2_000; port < 4_000; port++) {
+            give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(new Endpoint(STRANGER.ip(), port)))));
+        }
+        run(5);
+
+        assertThat(news).anyMatch(DhtNews.Over.class::isInstance);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "124.31.75.21, 5fbfbff10c5d6a4ec8a88e4c6ab4c28b95eee401",

@@ -159,7 +159,7 @@ class TorrentMachineTest {
         for (int i = 0; i < 8; i++) {
             first.asked.add(picker.next(first, random).orElseThrow());
         }
-        new Downloads(List.of(first)).release(first, picker);
+        new Downloads(List.of(first), new Blame()).release(first, picker);
         Partner second = partnerWithTwoPieces(2);
 
         for (int i = 0; i < 8; i++) {
@@ -183,6 +183,63 @@ class TorrentMachineTest {
         pass(25);
 
         assertThat(said(2, WireMessage.Request.class)).hasSize(4);
+    }
+
+    @Test
+    void who_spoils_one_block_of_what_others_give_is_found_out_and_they_are_not() {
+        Blame blame = new Blame();
+        Partner liar = partnerWithTwoPieces(1);
+        Partner honest = partnerWithTwoPieces(2);
+        // Of the first, no hashes are kept yet.
+        for (int piece = 0; piece < 3; piece++) {
+            assertThat(blame.isBanned(liar)).isFalse();
+            blame.came(liar, new WireMessage.Data(piece, 0, new byte[] {9}, 0));
+            blame.came(honest, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
+            blame.checked(piece, false);
+            // Giving it rightly himself does not put it on the other.
+            blame.came(liar, new WireMessage.Data(piece, 0, new byte[] {1}, 0));
+            blame.came(liar, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
+            blame.checked(piece, true);
+        }
+
+        assertThat(blame.isBanned(liar)).isTrue();
+        assertThat(blame.isBanned(honest)).isFalse();
+    }
+
+    @Test
+    void who_leaves_before_his_wrong_piece_is_checked_is_blamed_all_the_same() {
+        open(torrent(1, false), false);
+        for (int visit = 1; visit <= 3; visit++) {
+            out.clear();
+            link(visit, at(1), false, true);
+            say(visit, new WireMessage.AllOrNone(true));
+            say(visit, new WireMessage.Choke(false));
+            for (WireMessage.Request asked : said(visit, WireMessage.Request.class)) {
+                say(visit, data(asked.block()));
+            }
+            give(new TorrentInput.Unlinked(visit));
+            give(new TorrentInput.Checked(0, false));
+        }
+
+        assertThat(outputs(TorrentOutput.Drop.class)).containsExactly(new TorrentOutput.Drop(3, "no place"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"203.0.113.1:70%02d", "'[2001:db8::%d]:7000'"})
+    void one_address_gets_four_places(String at) {
+        for (int peer = 1; peer <= 30; peer++) {
+            link(peer, Endpoint.parse(at.formatted(peer)), false, true);
+        }
+
+        assertThat(outputs(TorrentOutput.Drop.class)).hasSize(26);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'[64:ff9b::c0a8:101]:7000'", "'[2002:c0a8:101::1]:7000'"})
+    void a_private_address_inside_one_of_ipv6_is_not_dialed(String at) {
+        give(new TorrentInput.Found(List.of(Endpoint.parse(at)), false));
+
+        assertThat(outputs(TorrentOutput.Dial.class)).isEmpty();
     }
 
     // ---- turns

@@ -10,6 +10,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
+import dev.starling.testing.TestEnv;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** BEP 3, 12, 15, 23. */
@@ -86,6 +88,33 @@ class TrackerTest {
         assertThat(table.announce(announce(2, 9, Announce.Event.NONE), PEER.ip(), nowNs, random)
                         .peers())
                 .isEmpty();
+    }
+
+    @Test
+    void nobody_leaves_in_the_name_of_another() {
+        TrackerTable table = new TrackerTable(10, 10);
+        table.announce(announce(1, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+
+        assertThat(table.announce(announce(1, 0, Announce.Event.STOPPED), TRACKER.ip(), nowNs, random)
+                        .seeds())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void of_many_tiers_some_are_asked_at_once_and_all_in_the_end() {
+        Announcer announcer = new Announcer(IntStream.range(0, 100)
+                .mapToObj(tier -> List.of("udp://t" + tier))
+                .toList());
+        List<Announcer.Ask> asked = new ArrayList<>();
+        TestEnv<Announcer.Ask> env = new TestEnv<>(nowNs, asked::add, random);
+        announcer.handle(new Announcer.Input.Start(), env);
+        assertThat(asked).hasSize(32);
+        for (int i = 0; i < 100; i++) {
+            announcer.handle(new Announcer.Input.Failed(asked.get(i).tracker()), env);
+            announcer.handle(new Announcer.Input.Tick(), env);
+        }
+
+        assertThat(asked).hasSize(100).doesNotHaveDuplicates();
     }
 
     @Test

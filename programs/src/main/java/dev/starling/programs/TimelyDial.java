@@ -1,0 +1,75 @@
+package dev.starling.programs;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A dial by TCP with a limit of its own: to a router that drops what comes, the kernel would go on for two minutes. */
+public final class TimelyDial {
+    /** Four attempts of the kernel's. */
+    private static final Duration WITHIN = Duration.ofSeconds(8);
+
+    private final AtomicBoolean settled = new AtomicBoolean();
+    private final LinkAcceptor connected;
+    private final Dialing.Failure failure;
+
+    private TimelyDial(LinkAcceptor connected, Dialing.Failure failure) {
+        this.connected = connected;
+        this.failure = failure;
+    }
+
+    /** One of the two is called, once. */
+    public static void begin(LinkDriver links, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
+        TimelyDial dial = new TimelyDial(connected, failure);
+        dial.limit(links, to, links.dial(Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
+    }
+
+    /** The same from one address of this machine, unless that stands for all. */
+    public static void begin(
+            LinkDriver links, IpAddress from, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
+        if (from.isAny()) {
+            begin(links, to, connected, failure);
+            return;
+        }
+        TimelyDial dial = new TimelyDial(connected, failure);
+        dial.limit(links, to, links.dialFromAddress(from, Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
+    }
+
+    private void limit(LinkDriver links, Endpoint to, Dialing dialing) {
+        Runnable late = () -> {
+            dialing.cancel();
+            failed("timeout", to + " does not answer within " + WITHIN.toSeconds() + " s");
+        };
+        links.home().execute(() -> links.home().timer(late).at(links.home().nowNs() + WITHIN.toNanos()));
+    }
+
+    private LinkHandler linked(Link link) {
+        if (settled.compareAndSet(false, true)) {
+            return connected.accepted(link);
+        }
+        link.abort();
+        return ByteLink.begin(link, new TooLate());
+    }
+
+    private void failed(String code, String reason) {
+        if (settled.compareAndSet(false, true)) {
+            failure.failed(code, reason);
+        }
+    }
+
+    private static final class TooLate implements ByteLink.Talk {
+        @Override
+        public void received(ByteLink link, ByteBuffer data) {}
+
+        @Override
+        public void closed(ByteLink link) {}
+    }
+}
