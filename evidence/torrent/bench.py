@@ -43,16 +43,29 @@ def starling(at, place, *peers, utp=''):
 
 
 def run(program, seeds, peer_program=None, utp=''):
-    """Seconds, and the CPU time and memory of the peer that fetches."""
-    peer_program = peer_program or program
-    place = tempfile.mkdtemp(dir=folder)
+    """Seconds, and the CPU time and memory of the peer that fetches from seeds that have just begun."""
+    return runs_of(1, program, seeds, peer_program, utp)[0]
+
+
+def runs_of(count, program, seeds, peer_program=None, utp=''):
+    """The same for so many peers, one after the other, from the same seeds."""
     addresses = [f'81.2.3.{i + 2}' for i in range(seeds)]
     giving = [subprocess.Popen(program(at, folder, utp=utp), stdout=subprocess.PIPE, text=True) for at in addresses]
     try:
         for one in giving:
             one.stdout.readline()
+        return [fetch(peer_program or program, addresses, utp) for _ in range(count)]
+    finally:
+        for one in giving:
+            one.terminate()
+            one.wait()
+
+
+def fetch(program, addresses, utp):
+    place = tempfile.mkdtemp(dir=folder)
+    try:
         began = time.monotonic()
-        peer = subprocess.Popen(peer_program('81.2.3.1', place, *addresses, utp=utp), stdout=subprocess.DEVNULL)
+        peer = subprocess.Popen(program('81.2.3.1', place, *addresses, utp=utp), stdout=subprocess.DEVNULL)
         patience = threading.Timer(PATIENCE, peer.kill)
         patience.start()
         _, status, used = os.wait4(peer.pid, 0)
@@ -65,9 +78,6 @@ def run(program, seeds, peer_program=None, utp=''):
             raise ValueError('the file is another one')
         return took, used.ru_utime + used.ru_stime, used.ru_maxrss / 1024
     finally:
-        for one in giving:
-            one.terminate()
-            one.wait()
         shutil.rmtree(place)
 
 
@@ -105,6 +115,9 @@ try:
                 results[program].append(run(program, seeds))
         for program, runs in results.items():
             measured[program, seeds] = row(f'{program.__name__}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
+        # Until each seed has given the file twice, its compiler takes turns with who fetches.
+        warm = runs_of(2 * seeds + REPETITIONS, starling, seeds)[2 * seeds:]
+        measured['warm', seeds] = row(f'… where the {"seed is" if seeds == 1 else "seeds are"} warm', MIB, warm)
     # Starling speaks uTP with those who let no connection in.
     subprocess.run(['nft', NO_TCP], check=True)
     make(UTP_MIB)
@@ -121,9 +134,11 @@ finally:
     shutil.rmtree(folder)
 
 one, four = (statistics.median(measured[starling, seeds][0]) for seeds in (1, 4))
+warm_one, warm_four = (statistics.median(measured['warm', seeds][0]) for seeds in (1, 4))
 by_utp = statistics.median(measured.get((starling, starling), [[0]])[0])
 sys.exit(not all([
     aim("one seed, over libtorrent's best run", one / max(measured[libtorrent, 1][0]), 1.1),
     aim('four seeds, over one', four / one, 0.9),
+    aim('four warm seeds, over one', warm_four / warm_one, 0.9),
     aim('256 MB, over the most memory', 256e6 / (max(measured[starling, 1][1] + measured[starling, 4][1]) * 2 ** 20), 1),
     aim('MB/s by uTP, Starling to Starling', by_utp, 57)]))

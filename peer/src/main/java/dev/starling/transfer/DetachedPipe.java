@@ -10,8 +10,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** A plain link that has left its loop: bytes go between disk and socket on one thread, and so stay in one core's cache. */
 final class DetachedPipe implements Carrier {
-    private static final Duration LINGERS = Duration.ofSeconds(10);
-    private static final int LAST_READS = 4;
+    private static final Duration LINGERS = Duration.ofSeconds(5);
+    private static final int LAST_READS = 3;
     private static final int UNWANTED_BYTES = 64 << 10;
 
     private final ProtocolHost host;
@@ -72,11 +72,11 @@ final class DetachedPipe implements Carrier {
     public void close() {
         if (over.complete(true)) {
             link.finish();
-            host.apart("the end of a plain link", this::linger);
+            linger();
         }
     }
 
-    /** A socket that is closed with something unread is reset, and what it has not sent yet is lost. */
+    /** Until the other side has ended, too: what a socket has not got across when it is given up is lost. */
     private void linger() {
         byte[] unwanted = new byte[UNWANTED_BYTES];
         try {

@@ -32,6 +32,7 @@ public final class Getting implements AutoCloseable {
     /** So often somebody who was reached once is tried again, each time after a while. */
     private static final int ATTEMPTS = 15;
 
+    private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
     private static final int BLOCK_BYTES = 256 << 10;
 
@@ -49,6 +50,10 @@ public final class Getting implements AutoCloseable {
     /** Whether one of several ways was there first. */
     private final AtomicBoolean settled = new AtomicBoolean();
 
+    /** While something comes by it. */
+    private volatile @Nullable Pipe inUse;
+
+    private volatile boolean closed;
     private volatile long total;
     private volatile long done;
     private volatile String way = "";
@@ -140,11 +145,13 @@ public final class Getting implements AutoCloseable {
         try (Transit transit = new Transit(host, false, options)) {
             meeting.say(transit.hints().message());
             meeting.say(Offer.accepted(false));
-            return files.resumable() && met.partner().isPresent()
+            String where = files.resumable() && met.partner().isPresent()
                     ? fromStarling(transit, met, met.partner().get(), files, store)
                     : plainly(transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN), files, store);
+            inUse = null;
+            return where;
         } finally {
-            meeting.close();
+            close();
         }
     }
 
@@ -159,6 +166,14 @@ public final class Getting implements AutoCloseable {
                 total, total * present.has() / present.pieces(), total * present.kept() / present.pieces(), way, 0, 0);
     }
 
+    private void use(Pipe pipe) {
+        inUse = pipe;
+        way = pipe.way();
+        if (closed) {
+            pipe.abort();
+        }
+    }
+
     // ---- from Starling
 
     private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
@@ -169,14 +184,15 @@ public final class Getting implements AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
             try {
-                way = pipe.way();
+                use(pipe);
                 // The sender talks on the way that this comes by, and on no other.
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
                 return made.from(pipe, offered);
             } catch (PeerException broken) {
                 pipe.abort();
-                if (!isWorthAnother(broken)
+                if (closed
+                        || !isWorthAnother(broken)
                         || attempt >= ATTEMPTS
                         || partner.addresses().isEmpty()) {
                     throw broken;
@@ -249,7 +265,7 @@ public final class Getting implements AutoCloseable {
         host.home()
                 .execute(() -> host.home()
                         .timer(() -> late.complete(true))
-                        .at(host.home().nowNs() + SendingSession.RETURNS_WITHIN.toNanos()));
+                        .at(host.home().nowNs() + SOUGHT_FOR.toNanos()));
         while (!late.isDone()) {
             // Who gives up says so by way of the mailbox.
             talk.hear(BETWEEN);
@@ -267,7 +283,7 @@ public final class Getting implements AutoCloseable {
     // ---- from programs of magic-wormhole
 
     private String plainly(Pipe pipe, Offered.Files files, Store store) {
-        way = pipe.way();
+        use(pipe);
         Offer known = Offer.of(message).orElseThrow();
         long bytes = switch (known) {
             case Offer.Folder folder -> folder.zipBytes();
@@ -303,6 +319,11 @@ public final class Getting implements AutoCloseable {
     /** Gives up, unless it is done. */
     @Override
     public void close() {
+        closed = true;
+        Pipe present = inUse;
+        if (present != null) {
+            present.abort();
+        }
         meeting.close();
     }
 }

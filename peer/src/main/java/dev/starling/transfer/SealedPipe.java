@@ -19,7 +19,7 @@ final class SealedPipe implements Pipe {
     static final int RECORDS_PER_KEY = 1 << 16;
 
     private static final Duration SIGN_EVERY = Duration.ofSeconds(5);
-    private static final Duration SILENT_FOR = Duration.ofSeconds(30);
+    static final Duration SILENT_FOR = Duration.ofSeconds(30);
 
     private final Carrier link;
     private final Direction writing;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** One receiver: from waiting for him to the last byte. */
 final class SendingSession implements AutoCloseable {
 
-    /** One whose connection broke has so long to come back. */
-    static final Duration RETURNS_WITHIN = Duration.ofSeconds(20);
+    /** One whose connection broke has so long to come back: he may notice only by the silence. */
+    private static final Duration RETURNS_WITHIN = SealedPipe.SILENT_FOR.plusSeconds(15);
 
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 256 << 10;
@@ -159,7 +159,7 @@ final class SendingSession implements AutoCloseable {
             made.say(transit.hints().message());
             Optional<Partner> partner = agreed.partner();
             if (partner.isPresent()) {
-                Arrivals arrivals = new Arrivals(partner.get());
+                Arrivals arrivals = new Arrivals(partner.get(), transit);
                 Bytes ticket = Transfers.ticket(agreed.keys());
                 transfers.expect(partner.get().peer(), ticket, arrivals::serve);
                 try {
@@ -175,7 +175,14 @@ final class SendingSession implements AutoCloseable {
                 ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
                 made.say(offer(contents.listing(), zip).message());
                 wanted(talk);
-                plainly(transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN), contents, zip);
+                RecordPipe found = transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN);
+                pipe = found;
+                try {
+                    plainly(found, contents, zip);
+                } catch (RuntimeException failed) {
+                    found.abort();
+                    throw failed;
+                }
             }
             return new Sending.News.Finished();
         }
@@ -223,7 +230,6 @@ final class SendingSession implements AutoCloseable {
             done = sent;
         }
         contents.changed().ifPresent(changed -> {
-            pipe.abort();
             throw Giving.changed(changed);
         });
         Object answer = Json.parse(Bytes.wrap(pipe.record()).text());
@@ -260,19 +266,28 @@ final class SendingSession implements AutoCloseable {
     /** A receiver who comes by the way that he has found first, and perhaps again by streams. */
     private final class Arrivals {
         private final Partner partner;
+        private final Transit transit;
         private final AtomicBoolean busy = new AtomicBoolean();
         private final Letters<Visit> visits = new Letters<>(host);
 
-        Arrivals(Partner partner) {
+        Arrivals(Partner partner, Transit transit) {
+            this.transit = transit;
             this.partner = partner;
         }
 
         /** On a thread of whoever brings the pipe; returns whether he has everything. */
         boolean serve(Pipe pipe) {
             if (!active || !busy.compareAndSet(false, true)) {
+                // He comes again only where his connection has ended, which we have not seen; his next attempt is
+                // served.
+                Pipe before = SendingSession.this.pipe;
+                if (before != null) {
+                    before.abort();
+                }
                 pipe.abort();
                 return false;
             }
+            transit.close();
             visits.put(new Visit.Began());
             SendingSession.this.pipe = pipe;
             connected = true;

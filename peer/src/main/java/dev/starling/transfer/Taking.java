@@ -8,6 +8,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,12 +72,19 @@ final class Taking {
             Fellows.Held held = fellows.hold(id, listing, part, right);
             try {
                 take(wire, listing, part, held);
+            } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
+                throw new PeerException(PeerException.Code.PROTOCOL, "the sender talks nonsense", nonsense);
             } finally {
                 fellows.release(id);
             }
             String where = part.finish();
-            wire.write(Wire.DONE, new byte[0]);
-            pipe.close();
+            try {
+                wire.write(Wire.DONE, new byte[0]);
+                pipe.close();
+            } catch (PeerException senderGone) {
+                // It is in its place all the same.
+                pipe.abort();
+            }
             return where;
         }
     }

@@ -33,6 +33,7 @@ final class Transit implements AutoCloseable {
 
     private static final Duration GREETING_WITHIN = Duration.ofSeconds(60);
     private static final int SIDE_BYTES = 8;
+    private static final int GREETED_MAX = 64;
 
     private final ProtocolHost host;
     private final boolean sender;
@@ -126,7 +127,7 @@ final class Transit implements AutoCloseable {
         theirs.direct().forEach(place -> dial(place, false));
         Optional<PlainPipe> early = found.next(relaysAfter);
         if (early.isPresent()) {
-            return early.get();
+            return taken(early.get());
         }
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "no plain connection is wanted any more");
@@ -135,10 +136,16 @@ final class Transit implements AutoCloseable {
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
         relays.forEach(place -> dial(place, true));
         return found.next(atMost)
+                .map(this::taken)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.UNREACHABLE,
                         "no way to the other side: "
                                 + (reasons.isEmpty() ? "nobody came" : String.join("; ", reasons))));
+    }
+
+    private PlainPipe taken(PlainPipe pipe) {
+        greeted.remove(pipe);
+        return pipe;
     }
 
     private void dial(Hints.Place place, boolean relayed) {
@@ -169,7 +176,13 @@ final class Transit implements AutoCloseable {
         PlainPipe pipe = new PlainPipe(host, link, way);
         pipe.patience(GREETING_WITHIN);
         greeted.add(pipe);
-        host.apart("transit", () -> greet(pipe, relayed));
+        if (closed || greeted.size() > GREETED_MAX) {
+            host.count("transit-refused");
+            greeted.remove(pipe);
+            pipe.abort();
+        } else {
+            host.apart("transit", () -> greet(pipe, relayed));
+        }
         return pipe;
     }
 
@@ -178,13 +191,15 @@ final class Transit implements AutoCloseable {
         try {
             ours = meets(pipe, relayed);
         } catch (PeerException gone) {
-            reasons.add(pipe.way() + ": " + gone.getMessage());
+            if (reasons.size() < GREETED_MAX) {
+                reasons.add(pipe.way() + ": " + gone.getMessage());
+            }
         }
         if (ours) {
-            greeted.remove(pipe);
             pipe.patience(Letters.FOREVER);
             found.put(pipe);
         } else {
+            greeted.remove(pipe);
             pipe.abort();
         }
     }

@@ -458,6 +458,23 @@ class TransfersTest {
     }
 
     @Test
+    void who_closes_what_he_is_getting_gets_no_more() {
+        world.bandwidth(5_000_000, 1 << 20);
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set)) {
+            Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set);
+            world.spawn("the receiver's person", () -> {
+                while (disk.written == 0) {
+                    world.sleep(Duration.ofMillis(10));
+                }
+                getting.close();
+            });
+            assertThatThrownBy(() -> getting.take(disk)).isInstanceOf(PeerException.class);
+        }
+        assertThat(disk.finished).isFalse();
+    }
+
+    @Test
     void the_receiver_sees_who_gives() {
         try (Sending sending = Transfers.on(open()).send(new Film(), options -> {
                     set(options);

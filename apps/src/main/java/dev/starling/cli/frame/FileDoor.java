@@ -69,7 +69,7 @@ public interface FileDoor {
         boolean begun();
 
         /** Whether something stands there that an attempt at this would replace, and was not left by one. */
-        boolean inTheWay(Listing listing, int pieceBytes);
+        boolean inTheWay(Listing listing);
 
         /** A name beside it that is free. */
         Place beside();

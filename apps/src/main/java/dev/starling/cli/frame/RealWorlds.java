@@ -156,8 +156,8 @@ public final class RealWorlds implements Worlds {
         }
 
         @Override
-        public boolean inTheWay(Listing listing, int pieceBytes) {
-            return store.inTheWay(listing, pieceBytes);
+        public boolean inTheWay(Listing listing) {
+            return store.inTheWay(listing);
         }
 
         @Override

@@ -264,7 +264,7 @@ final class SharingSession {
         Path output = options.output == null ? Path.of("") : options.output;
         boolean named = options.output != null && !Files.isDirectory(output);
         FileDoor.Place to = named ? door.place(output) : door.place(output, found.name());
-        while (to.exists() || to.inTheWay(listing, listing.pieceBytes())) {
+        while (to.exists() || to.inTheWay(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")
                         + " exists, and is not replaced: name another with --output");

@@ -137,11 +137,6 @@ public final class GetTorrentCommand extends CliCommand {
             there.set(to.target());
             return there(door, to.target(), listing, known.pieces());
         }
-        if (to.begun() && to.inTheWay(listing, known.pieceBytes())) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    to.target() + ".part is of another download, and is not replaced" + ELSEWHERE);
-        }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.begun()) {
             throw new PeerException(

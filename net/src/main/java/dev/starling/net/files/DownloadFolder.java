@@ -60,12 +60,7 @@ public final class DownloadFolder implements Store {
 
     /** Whether something stands where this would be on its way, and is nothing that it could go on with. */
     public boolean inTheWay(Listing listing) {
-        return inTheWay(listing, listing.pieceBytes());
-    }
-
-    /** The same for pieces of this length. */
-    public boolean inTheWay(Listing listing, int pieceBytes) {
-        return FolderPart.inTheWay(folder, name, listing, pieceBytes);
+        return FolderPart.inTheWay(folder, name, listing);
     }
 
     /** The same under a name that is free: {@code photo (2).jpg}. */

@@ -62,6 +62,12 @@ final class FolderPart implements Store.Part {
         try {
             alone();
             if (!isKnown()) {
+                if (Files.exists(part) && pieces.size() > HEAD_BYTES) {
+                    throw new PeerException(
+                            PeerException.Code.STORAGE,
+                            part
+                                    + " is of another download, or of another version, and is not replaced; remove it, or save somewhere else");
+                }
                 delete(part);
                 pieces.truncate(0).write(ByteBuffer.wrap(shape(listing, pieceBytes)));
             }
@@ -125,13 +131,13 @@ final class FolderPart implements Store.Part {
     }
 
     /** Whether something has the names that are needed here, and was not left by an attempt at the same. */
-    static boolean inTheWay(Path folder, String name, Listing listing, int pieceBytes) {
+    static boolean inTheWay(Path folder, String name, Listing listing) {
         Path record = folder.resolve(name + DownloadFolder.PART + ".has");
         if (!Files.exists(record)) {
             return Files.exists(folder.resolve(name + DownloadFolder.PART));
         }
         try (InputStream in = Files.newInputStream(record)) {
-            return !Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, pieceBytes));
+            return !Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, listing.pieceBytes()));
         } catch (IOException unknown) {
             return true;
         }

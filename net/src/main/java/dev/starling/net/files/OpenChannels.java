@@ -12,6 +12,7 @@ import java.util.Set;
 /** Files that are used just now, so that a large one is opened once, and a hundred thousand small ones are not open at the same time. From several threads. */
 final class OpenChannels implements AutoCloseable {
     private static final int OPEN_MAX = 32;
+    private static final long TURN_NS = 100_000_000;
 
     /** Does something with a file that stays open meanwhile. */
     interface Use {
@@ -30,6 +31,7 @@ final class OpenChannels implements AutoCloseable {
     private final Set<? extends OpenOption> options;
     private final Map<Path, Open> open = new LinkedHashMap<>(16, 0.75f, true);
     private boolean closed;
+    private volatile long gaveWayNs = System.nanoTime();
 
     OpenChannels(Set<? extends OpenOption> options) {
         this.options = options;
@@ -58,6 +60,17 @@ final class OpenChannels implements AutoCloseable {
                     one.channel.close();
                 }
             }
+        }
+        giveWay();
+    }
+
+    /** A virtual thread keeps its processor while it waits for a disk: on a machine with one, who reads gigabytes would stop all others. */
+    @SuppressWarnings("ThreadPriorityCheck") // no hint: virtual threads take turns in no other way
+    private void giveWay() {
+        long nowNs = System.nanoTime();
+        if (nowNs - gaveWayNs > TURN_NS) {
+            gaveWayNs = nowNs;
+            Thread.yield();
         }
     }
 

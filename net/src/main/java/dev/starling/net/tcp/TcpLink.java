@@ -368,6 +368,8 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
         channel.config().setAutoRead(false);
         channel.attr(DETACHED).set(true);
+        // Netty tells nothing of a channel that has left its loop.
+        channel.closeFuture().addListener(closed -> later(this::gone));
         channel.deregister().addListener(done -> then.accept(BlockingSocket.of(channel, driver)));
     }
 
@@ -443,6 +445,10 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     @Override
     public final void channelInactive(ChannelHandlerContext context) {
+        gone();
+    }
+
+    private void gone() {
         outbox.tellNow();
         outbox.release();
         ArrayDeque<ByteBuf> kept = waiting;

@@ -109,9 +109,10 @@ class DownloadFolderTest {
         try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
             assertThat(part.present().stream()).containsExactly(1);
         }
-        // Another film of that name has nothing in common with it.
-        try (Store.Part part = DownloadFolder.of(folder, "film").part(Listing.file("film", 5 << 20, 0, 0))) {
-            assertThat(part.present().isEmpty()).isTrue();
+        assertThatThrownBy(() -> DownloadFolder.of(folder, "film").part(Listing.file("film", 5 << 20, 0, 0)))
+                .hasMessageContaining("film.part is of another download");
+        try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
+            assertThat(part.present().stream()).containsExactly(1);
         }
     }
 

@@ -116,7 +116,7 @@ class SocketLinksTest {
             assertThat(listener.received()).isZero();
 
             links.close();
-            assertThat(links.openSockets()).isZero();
+            assertThat(links.counters()).containsEntry("link-sockets-open", 0L).containsEntry("links-open", 0L);
             assertThatExceptionOfType(PeerException.class)
                     .isThrownBy(() -> link.read(got, 0, got.length, Duration.ofMinutes(1)));
         } finally {

@@ -93,7 +93,7 @@ final class Partner implements Slots.Candidate {
         this.dialed = dialed;
         this.theirs = theirs;
         // On this machine many peers have one address, and web servers are known by no address at all.
-        IpAddress ip = at.ip();
+        IpAddress ip = at.ip().leadsTo();
         home = ip.isLoopback() || ip.isAny() ? theirs.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
         sinceNs = nowNs;
         heardAtNs = nowNs;

@@ -138,7 +138,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     }
 
     private void failed(Tier tier, String tracker, Env<? super Ask> env) {
-        if (!tier.trackers.get(tier.at).equals(tracker) || !running) {
+        if (!tier.trackers.get(tier.at).equals(tracker) || !running || !tier.asking) {
             return;
         }
         tier.at = (tier.at + 1) % tier.trackers.size();
