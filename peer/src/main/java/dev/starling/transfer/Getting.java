@@ -47,11 +47,11 @@ public final class Getting implements AutoCloseable {
     private Map<?, ?> message = Map.of();
     private volatile @Nullable Taking taking;
 
-    /** Whether one of several ways was there first. */
-    private final AtomicBoolean settled = new AtomicBoolean();
-
     /** While something comes by it. */
     private volatile @Nullable Pipe inUse;
+
+    /** Whether no stream of libp2p reaches the sender. */
+    private boolean onlyByCode;
 
     private volatile boolean closed;
     private volatile long total;
@@ -141,18 +141,65 @@ public final class Getting implements AutoCloseable {
         if (!(offered() instanceof Offered.Files files)) {
             throw new PeerException(PeerException.Code.UNSUPPORTED, "a text is not taken: it is there already");
         }
+        try {
+            while (true) {
+                Taking before = taking;
+                try {
+                    String where = takeOfThisMeeting(files, store);
+                    inUse = null;
+                    return where;
+                } catch (PeerException broken) {
+                    Taking last = taking;
+                    boolean moved = last != null && last != before && last.has() > last.kept();
+                    if (closed || !onlyByCode || !moved || !isWorthAnother(broken)) {
+                        throw broken;
+                    }
+                    meetAgain(broken);
+                }
+            }
+        } finally {
+            close();
+        }
+    }
+
+    private String takeOfThisMeeting(Offered.Files files, Store store) {
         Talk.Agreed met = Objects.requireNonNull(agreed);
         try (Transit transit = new Transit(host, false, options)) {
             meeting.say(transit.hints().message());
             meeting.say(Offer.accepted(false));
-            String where = files.resumable() && met.partner().isPresent()
+            return files.resumable() && met.partner().isPresent()
                     ? fromStarling(transit, met, met.partner().get(), files, store)
                     : plainly(transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN), files, store);
-            inUse = null;
-            return where;
-        } finally {
-            close();
         }
+    }
+
+    /** By the code, which the sender serves until he has given everything. */
+    private void meetAgain(PeerException broken) {
+        // Who gives up says so by way of the mailbox.
+        talk.hear(BETWEEN);
+        options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
+        meeting.close();
+        meeting = meet(true);
+        talk = new Talk(meeting, options, any -> {});
+        offer = null;
+        Pending<Boolean> met = host.pending();
+        host.apart("patience with the sender", () -> {
+            if (met.await(PLAINLY_WITHIN).isEmpty()) {
+                meeting.close();
+            }
+        });
+        try {
+            offered();
+        } catch (PeerException none) {
+            throw none.code() == PeerException.Code.CLOSED ? gone(broken) : none;
+        } finally {
+            met.complete(true);
+        }
+    }
+
+    private static PeerException gone(PeerException broken) {
+        return new PeerException(
+                broken.code(), "the sender cannot be reached any more (" + broken.getMessage() + ")", broken);
     }
 
     /** How far it is. */
@@ -181,6 +228,7 @@ public final class Getting implements AutoCloseable {
         taking = made;
         Listing offered = new Listing(files.name(), files.folder(), List.of());
         Pipe pipe = first(transit, met, partner);
+        onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
             try {
@@ -191,10 +239,7 @@ public final class Getting implements AutoCloseable {
                 return made.from(pipe, offered);
             } catch (PeerException broken) {
                 pipe.abort();
-                if (closed
-                        || !isWorthAnother(broken)
-                        || attempt >= ATTEMPTS
-                        || partner.addresses().isEmpty()) {
+                if (closed || !isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {
                     throw broken;
                 }
                 attempt = made.has() > before ? 1 : attempt;
@@ -210,14 +255,16 @@ public final class Getting implements AutoCloseable {
     /** Whichever is there first: a plain connection, which is faster and has a head start, or a stream of libp2p. */
     private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
         Letters<Attempt> attempts = new Letters<>(host);
+        AtomicBoolean settled = new AtomicBoolean();
         boolean byLibp2p = !partner.addresses().isEmpty();
         attempt(
                 attempts,
+                settled,
                 "a plain way to the sender",
                 () -> transit.connect(met.keys(), talk.theirs(), byLibp2p, PLAINLY_WITHIN));
         Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : Letters.FOREVER);
         if (next.isEmpty()) {
-            attempt(attempts, "a way to the sender", () -> stream(partner, IN_THE_END));
+            attempt(attempts, settled, "a way to the sender", () -> stream(partner, IN_THE_END));
             next = attempts.next(CONNECTED_WITHIN);
             if (next.isEmpty()) {
                 options.notes().accept("no way to the sender yet; still trying");
@@ -233,7 +280,8 @@ public final class Getting implements AutoCloseable {
         return next.get().pipe().orElseThrow(none::orElseThrow);
     }
 
-    private void attempt(Letters<Attempt> attempts, String name, Supplier<Pipe> way) {
+    /** @param settled whether another way was there first */
+    private void attempt(Letters<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> way) {
         host.apart(name, () -> {
             try {
                 Pipe pipe = way.get();
@@ -277,7 +325,7 @@ public final class Getting implements AutoCloseable {
                 }
             }
         }
-        throw broken;
+        throw gone(broken);
     }
 
     // ---- from programs of magic-wormhole

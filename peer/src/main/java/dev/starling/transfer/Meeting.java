@@ -1,6 +1,7 @@
 package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
@@ -27,13 +28,14 @@ final class Meeting implements AutoCloseable {
     /** The conversation of now; what an earlier one still says is for nobody. */
     private @Nullable Talk talk;
 
-    private volatile boolean over;
+    private final Pending<Boolean> over;
 
     Meeting(ProtocolHost host, URI server, WormholePlan plan) {
         this.host = host;
         this.server = server;
         machine = new WormholeMachine(plan);
         told = new Letters<>(host);
+        over = host.pending();
         env = new LoopEnv<>(host.home(), this::perform);
         timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
         host.home().execute(this::connect);
@@ -71,7 +73,7 @@ final class Meeting implements AutoCloseable {
     }
 
     private void end(WormholeOutput last) {
-        over = true;
+        over.complete(true);
         told.put(last);
     }
 
@@ -150,9 +152,9 @@ final class Meeting implements AutoCloseable {
     @Override
     public void close() {
         host.home().execute(() -> handle(new WormholeInput.Close()));
-        boolean waits = true;
-        while (!over && waits) {
-            waits = told.next(GOOD_BYE).isPresent();
+        if (over.await(GOOD_BYE).isEmpty()) {
+            // Whoever listens would wait until the server is back.
+            told.put(new WormholeOutput.Closed());
         }
     }
 }

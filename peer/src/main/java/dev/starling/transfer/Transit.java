@@ -27,6 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * sender chooses.
  */
 final class Transit implements AutoCloseable {
+    static final String BY_RELAY = "by way of the relay ";
+
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
     /** Between two Starlings: so long libp2p has to get through their NATs. */
     private static final Duration RELAYS_AFTER_LIBP2P = Duration.ofSeconds(8);
@@ -45,12 +47,13 @@ final class Transit implements AutoCloseable {
     private final List<Listening> listenings = new ArrayList<>();
     private final List<Dialing> dialings = new CopyOnWriteArrayList<>();
     private final List<PlainPipe> greeted = new CopyOnWriteArrayList<>();
-    private final List<String> reasons = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<String> reasons = new CopyOnWriteArrayList<>();
     private final AtomicBoolean chosen = new AtomicBoolean();
     /** Who comes in before the keys are known waits for them. */
     private final Pending<TransitKeys> keys;
 
     private volatile boolean closed;
+    private volatile boolean hasFound;
 
     Transit(ProtocolHost host, boolean sender, TransferOptions options) {
         this.host = host;
@@ -134,6 +137,10 @@ final class Transit implements AutoCloseable {
         }
         List<Hints.Place> relays = new ArrayList<>(theirs.relays());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
+        if (relaysAfter.isZero() && relays.isEmpty() && listenings.isEmpty()) {
+            throw new PeerException(
+                    PeerException.Code.UNREACHABLE, "no way to the other side: neither listens, and there is no relay");
+        }
         relays.forEach(place -> dial(place, true));
         return found.next(atMost)
                 .map(this::taken)
@@ -157,9 +164,19 @@ final class Transit implements AutoCloseable {
             return;
         }
         dialings.add(host.dialPlainly(
-                address,
-                link -> accepted(link, relayed ? "by way of the relay " + place : "directly", relayed),
-                (code, reason) -> reasons.add(reason)));
+                address, link -> accepted(link, relayed ? BY_RELAY + place : "directly", relayed), (code, reason) -> {
+                    reasons.addIfAbsent(reason);
+                    if (relayed) {
+                        host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
+                    }
+                }));
+    }
+
+    /** A relay may be restarting. */
+    private void dialAgain(Hints.Place relayed) {
+        if (!closed && !hasFound) {
+            dial(relayed, true);
+        }
     }
 
     private static Multiaddr address(Hints.Place place) {
@@ -197,6 +214,7 @@ final class Transit implements AutoCloseable {
         }
         if (ours) {
             pipe.patience(Letters.FOREVER);
+            hasFound = true;
             found.put(pipe);
         } else {
             greeted.remove(pipe);

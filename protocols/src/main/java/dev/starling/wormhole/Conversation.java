@@ -54,6 +54,11 @@ final class Conversation {
                 WormholeKeys.ascii(Normalizer.normalize(code.text(), Normalizer.Form.NFC)),
                 WormholeKeys.ascii(WormholeKeys.APPLICATION),
                 random);
+        greet();
+    }
+
+    /** Says the first word; once more in a mailbox that does not have it. */
+    void greet() {
         unconfirmed.put(
                 PAKE,
                 Bytes.utf8(Json.write(

@@ -47,6 +47,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private boolean released;
     private boolean closing;
     private boolean over;
+    private boolean crowdTold;
     private long waitNs = FIRST_WAIT_NS;
     private long deadlineNs = Env.NEVER;
     private long takenSinceNs = Env.NEVER;
@@ -58,6 +59,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     public WormholeMachine(WormholePlan plan) {
         this.plan = plan;
         code = plan.code();
+        known = plan.again();
     }
 
     @Override
@@ -218,7 +220,10 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     /** Whatever the server may not know by now. */
     private void resume(Env<? super WormholeOutput> env) {
-        if (mailbox != null) {
+        if (mailbox != null && !released && !closing) {
+            // The server may have forgotten the place.
+            claim(env);
+        } else if (mailbox != null) {
             enter(mailbox, env);
         } else if (closing) {
             over = true;
@@ -279,13 +284,20 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     }
 
     private void claimed(Map<?, ?> message, Env<? super WormholeOutput> env) {
-        if (mailbox == null && message.get("mailbox") instanceof String given) {
-            mailbox = given;
-            talk = new Conversation(code.orElseThrow(), side, plan.versions(), env);
-            early.forEach(said -> talk.say(said, env));
-            early.clear();
-            enter(given, env);
+        if (released || !(message.get("mailbox") instanceof String given)) {
+            return;
         }
+        Conversation present = talk;
+        if (present == null) {
+            Conversation made = new Conversation(code.orElseThrow(), side, plan.versions(), env);
+            early.forEach(said -> made.say(said, env));
+            early.clear();
+            talk = made;
+        } else if (!given.equals(mailbox)) {
+            present.greet();
+        }
+        mailbox = given;
+        enter(given, env);
     }
 
     private void enter(String where, Env<? super WormholeOutput> env) {
@@ -341,6 +353,12 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             crowdedSinceNs = Math.min(crowdedSinceNs, env.nowNs());
             if (mailbox == null && (plan.again() || plan.expects()) && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
                 // Two others are there just now, and will leave.
+                if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
+                    crowdTold = true;
+                    env.out(
+                            new WormholeOutput.Notice(
+                                    "two others hold this code; waiting. Where a sender was killed while he waited, a new code is needed"));
+                }
                 side = newSide(env);
                 env.out(new WormholeOutput.Disconnect());
                 disconnected(error, env);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WormholeMachineTest {
     private static final long STEP_NS = 10_000_000L;
 
-    private final MailboxServer server = new MailboxServer(MailboxLimits.DEFAULT, "be kind");
+    private MailboxServer server = new MailboxServer(MailboxLimits.DEFAULT, "be kind");
     private final List<Side> sides = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(7);
     private long nowNs;
@@ -138,6 +138,31 @@ class WormholeMachineTest {
 
     private static Code code(Side side) {
         return side.first(WormholeOutput.Named.class).orElseThrow().code();
+    }
+
+    @Test
+    void a_code_still_serves_after_the_server_has_forgotten_everything() {
+        Side sender = new Side(sender());
+        run(1);
+        sender.lose();
+        server = new MailboxServer(MailboxLimits.DEFAULT, "");
+        run(5);
+        Side receiver = new Side(
+                receiver(sender.first(WormholeOutput.Named.class).orElseThrow().code()));
+        run(1);
+
+        assertThat(sender.first(WormholeOutput.Agreed.class)).isPresent();
+        assertThat(receiver.first(WormholeOutput.Agreed.class)).isPresent();
+    }
+
+    @Test
+    void who_uses_a_code_again_waits_for_a_server_that_is_away() {
+        Side again = new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, false, true, Map.of()));
+        again.lose();
+        run(5);
+
+        assertThat(again.first(WormholeOutput.Failed.class)).isEmpty();
+        assertThat(server.mailboxes()).isEqualTo(1);
     }
 
     @Test

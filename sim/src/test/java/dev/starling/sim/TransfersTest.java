@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -15,8 +16,10 @@ import dev.starling.transfer.Sending;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
+import dev.starling.transfer.TransitRelay;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.mailbox.MailboxLimits;
+import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -472,6 +476,37 @@ class TransfersTest {
             assertThatThrownBy(() -> getting.take(disk)).isInstanceOf(PeerException.class);
         }
         assertThat(disk.finished).isFalse();
+    }
+
+    @Test
+    void by_a_relay_that_is_restarted_it_goes_on_by_itself() {
+        Peer seed = open();
+        Multiaddr at = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");
+        TransitRelay relay = TransitRelay.on(seed, at, 1 << 20);
+        Hints.Place place = new Hints.Place(
+                relay.addresses().getFirst().endpoint().orElseThrow().ip().toString(), 4002);
+        Consumer<TransferOptions> byRelay =
+                options -> options.server(SERVER).listens(false).relay(Optional.of(place));
+        Film film = new Film();
+        Disk disk = new Disk();
+        world.spawn("the seed's person", () -> {
+            while (disk.written == 0) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            relay.close();
+            TransitRelay.on(seed, at, 1 << 20);
+        });
+        List<String> notes = new ArrayList<>();
+        try (Sending sending =
+                        Transfers.on(world.peer(options -> options.srp(false))).send(film, byRelay);
+                Getting getting = Transfers.on(open())
+                        .get(sending.code(), byRelay.andThen(options -> options.notes(notes::add)))) {
+            getting.take(disk);
+            sending.await();
+        }
+        isThere(film, disk);
+        assertThat(notes).anyMatch(note -> note.contains("broke off"));
+        assertThat(disk.written).isEqualTo(film.bytes.length);
     }
 
     @Test

@@ -5,7 +5,6 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,7 +16,7 @@ final class SharingOptions {
             order = 10,
             description = "The folder for what is fetched, or its name. Default: here.")
     @Nullable
-    Path output;
+    String output;
 
     @Option(names = "--search", paramLabel = "WORDS", order = 11, description = "Search, print what is found, and end.")
     @Nullable
@@ -35,7 +34,7 @@ final class SharingOptions {
     @Option(
             names = "--private",
             order = 14,
-            description = "Connect to private addresses, too, when somebody on the internet names them.")
+            description = "Connect to any private address that others name; for a network of your own.")
     boolean nearby;
 
     SharingOptions() {}

@@ -12,6 +12,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.Waiting;
+import dev.starling.cli.send.Destination;
 import dev.starling.cli.send.TransferLine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -23,7 +24,6 @@ import dev.starling.text.Texts;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -261,9 +261,9 @@ final class SharingSession {
 
     private FileDoor.Place place(FoundFile found, Listing listing) {
         FileDoor door = shell.worlds().files();
-        Path output = options.output == null ? Path.of("") : options.output;
-        boolean named = options.output != null && !Files.isDirectory(output);
-        FileDoor.Place to = named ? door.place(output) : door.place(output, found.name());
+        Destination destination = Destination.of(shell, options.output, CommandFailed::new);
+        boolean named = !destination.folder();
+        FileDoor.Place to = destination.place(door, found.name());
         while (to.exists() || to.inTheWay(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")

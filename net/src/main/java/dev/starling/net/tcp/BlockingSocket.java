@@ -7,6 +7,7 @@ import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,6 +76,9 @@ final class BlockingSocket implements DetachedLink {
     private static PeerException failed(String what, IOException why) {
         return Thread.currentThread().isInterrupted()
                 ? new PeerException(PeerException.Code.INTERRUPTED, what + "interrupted", why)
-                : new PeerException(PeerException.Code.RESET, what + Fault.text(why), why);
+                : new PeerException(
+                        PeerException.Code.RESET,
+                        what + (why instanceof ClosedChannelException ? "the connection is closed" : Fault.text(why)),
+                        why);
     }
 }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Locale;
@@ -82,6 +83,9 @@ public final class TextClient implements TextLink {
         Throwable cause = failed;
         while (cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof ClosedChannelException) {
+            return "no connection comes about";
         }
         String said = cause.getMessage();
         return said == null ? cause.getClass().getSimpleName() : said;

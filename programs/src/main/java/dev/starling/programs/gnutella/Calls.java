@@ -77,7 +77,10 @@ final class Calls {
                             + (permitted.test(hit.address()) || hit.firewalled()
                                     ? " cannot be reached"
                                     : " is connected to with --private only")
-                            + ", and did not connect when it was asked to");
+                            + ", and did not connect when it was asked to"
+                            + (hit.firewalled() && hit.address().ip().isPrivate()
+                                    ? "; on a network of your own, its owner needs --private"
+                                    : ""));
                 }
             });
             timer.at(links.home().nowNs() + PATIENCE.toNanos());

@@ -98,7 +98,10 @@ final class NapsterCalls {
         }
         Endpoint owner = new Endpoint(where.ip(), where.port());
         if (!mayConnect(owner)) {
-            mine.caller.unreachable(where.nick() + " is at the private address " + owner);
+            mine.caller.unreachable(where.nick() + " is at the private address " + owner
+                    + (owner.ip().isLoopback()
+                            ? ": he has to name the server by the address that others use"
+                            : ", which is connected to with --private only"));
             return true;
         }
         TimelyDial.begin(
