@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import java.nio.ByteBuffer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DetachedLink;
 import io.netty.channel.Channel;
@@ -57,7 +58,10 @@ final class BlockingSocket implements DetachedLink {
     @Override
     public void write(byte[] from, int offset, int length) {
         try {
-            socket.getOutputStream().write(from, offset, length);
+            // The socket's stream would cut them into halves.
+            for (ByteBuffer left = ByteBuffer.wrap(from, offset, length); left.hasRemaining(); ) {
+                socket.getChannel().write(left);
+            }
             driver.counts().bytesOut.add(length);
         } catch (IOException gone) {
             throw failed("cannot write: ", gone);
