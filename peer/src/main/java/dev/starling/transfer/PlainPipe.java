@@ -172,7 +172,7 @@ final class PlainPipe implements Carrier, LinkHandler {
             count = Math.min(length, first.remaining());
         }
         // The loop adds behind these bytes meanwhile.
-        System.arraycopy(first.array(), from, into, offset, count);
+        System.arraycopy(first.array(), first.arrayOffset() + from, into, offset, count);
         synchronized (lock) {
             if (!first.position(from + count).hasRemaining()) {
                 spare.push(unread.remove().array());
