@@ -3,8 +3,10 @@ package dev.starling.cli.sharing;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.send.Destination;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,8 +17,7 @@ final class SharingOptions {
             paramLabel = "PATH",
             order = 10,
             description = "The folder for what is fetched, or its name. Default: here.")
-    @Nullable
-    String output;
+    private @Nullable String output;
 
     @Option(names = "--search", paramLabel = "WORDS", order = 11, description = "Search, print what is found, and end.")
     @Nullable
@@ -37,6 +38,9 @@ final class SharingOptions {
             description = "Connect to any private address that others name; for a network of your own.")
     boolean nearby;
 
+    /** What {@code --output} comes to, once it is checked. */
+    Destination destination = new Destination(Path.of(""), true);
+
     SharingOptions() {}
 
     void check(CliCommand command) {
@@ -46,6 +50,7 @@ final class SharingOptions {
         if (get && search == null) {
             throw command.usage("--get fetches what --search finds: say that, too");
         }
+        destination = Destination.of(command.shell(), output, command::usage);
     }
 
     /** Where to listen. */

@@ -261,7 +261,7 @@ final class SharingSession {
 
     private FileDoor.Place place(FoundFile found, Listing listing) {
         FileDoor door = shell.worlds().files();
-        Destination destination = Destination.of(shell, options.output, CommandFailed::new);
+        Destination destination = options.destination;
         boolean named = !destination.folder();
         FileDoor.Place to = destination.place(door, found.name());
         while (to.exists() || to.inTheWay(listing)) {

@@ -32,8 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Fetch a torrent.",
         description = {
-            "Fetches from everybody who takes part, and gives to them meanwhile. Each piece is checked. Interrupted, the same command goes on"
-                    + " where it was.",
+            "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
                     + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"sent\",\"wasted\"}."

@@ -1,6 +1,5 @@
 package dev.starling.net.tcp;
 
-import java.nio.ByteBuffer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DetachedLink;
 import io.netty.channel.Channel;
@@ -8,6 +7,7 @@ import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
