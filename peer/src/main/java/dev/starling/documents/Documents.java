@@ -68,7 +68,7 @@ public final class Documents {
         this.open = open;
     }
 
-    public static Documents on(Peer peer) {
+    public static synchronized Documents on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
         Optional<Open> present = host.joined(Open.class);
         if (present.isPresent()) {

@@ -12,6 +12,7 @@ import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a host speaks: who serves the streams of each protocol, and who wants to know of peers. From any thread unless it says otherwise. */
@@ -124,10 +124,14 @@ final class HostProtocols {
     }
 
     <T extends HostProtocol> Optional<T> joined(Class<T> kind) {
-        return Stream.concat(begun.stream(), coming.stream())
-                .filter(kind::isInstance)
-                .map(kind::cast)
-                .findFirst();
+        // The home loop adds to the begun before it takes from the coming: looked at in this order, none is missed
+        // between the two.
+        Optional<T> notBegun = first(coming, kind);
+        return first(begun, kind).or(() -> notBegun);
+    }
+
+    private static <T> Optional<T> first(Collection<HostProtocol> all, Class<T> kind) {
+        return all.stream().filter(kind::isInstance).map(kind::cast).findFirst();
     }
 
     /** On the home loop. */
