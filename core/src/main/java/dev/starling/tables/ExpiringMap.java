@@ -1,9 +1,7 @@
 package dev.starling.tables;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ public final class ExpiringMap<K, V> {
     public record Left<K, V>(K key, V value) {}
 
     private final int capacity;
-    private final Map<K, Slot<K, V>> slots = new LinkedHashMap<>();
+    private final ShrinkingMap<K, Slot<K, V>> slots = new ShrinkingMap<>(/* byUse= */ false);
     private final ExpiryHeap<Slot<K, V>> expiry = new ExpiryHeap<>();
     private long order;
 
@@ -104,6 +102,7 @@ public final class ExpiringMap<K, V> {
             return null;
         }
         drop(slot);
+        shrink();
         return slot.expiresNs <= nowNs ? null : slot.value;
     }
 
@@ -117,6 +116,7 @@ public final class ExpiringMap<K, V> {
             drop(slot);
             over.add(new Left<>(slot.key, slot.value));
         }
+        shrink();
         return over;
     }
 
@@ -142,6 +142,11 @@ public final class ExpiringMap<K, V> {
     public void clear() {
         slots.clear();
         expiry.clear();
+    }
+
+    private void shrink() {
+        slots.shrink();
+        expiry.shrink();
     }
 
     private void drop(Slot<K, V> slot) {

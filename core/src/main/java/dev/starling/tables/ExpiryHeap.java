@@ -2,7 +2,6 @@ package dev.starling.tables;
 
 import dev.starling.core.Env;
 import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the elements; each is in at most one heap
  */
 public final class ExpiryHeap<T extends Expiring> {
-    private final List<T> heap = new ArrayList<>();
+    private static final int SLACK = 4;
+
+    private final ArrayList<T> heap = new ArrayList<>(0);
+    private int most;
 
     /** An empty one. */
     public ExpiryHeap() {}
@@ -37,6 +39,7 @@ public final class ExpiryHeap<T extends Expiring> {
             throw new IllegalStateException("already in a heap");
         }
         heap.add(element);
+        most = Math.max(most, heap.size());
         up(element, heap.size() - 1);
     }
 
@@ -67,6 +70,14 @@ public final class ExpiryHeap<T extends Expiring> {
             element.place = -1;
         }
         heap.clear();
+    }
+
+    /** Gives back the room of what has left. */
+    void shrink() {
+        if (most > SLACK * heap.size()) {
+            heap.trimToSize();
+            most = heap.size();
+        }
     }
 
     private void settle(T element, int place) {

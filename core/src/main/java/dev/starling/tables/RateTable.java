@@ -1,8 +1,5 @@
 package dev.starling.tables;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-
 /**
  * A {@link TokenBucket} for each key, all of the same rate, in a table that is itself capped (attack notes, rates). When
  * it is full, a key whose bucket is full again goes first, since forgetting it changes nothing; if there is none, the
@@ -32,7 +29,7 @@ public final class RateTable<K> {
     private final long burst;
     private final int capacity;
     /** The one that has not asked for longest stands first. */
-    private final Map<K, Slot<K>> slots = new LinkedHashMap<>(16, 0.75f, true);
+    private final ShrinkingMap<K, Slot<K>> slots = new ShrinkingMap<>(/* byUse= */ true);
 
     private final ExpiryHeap<Slot<K>> full = new ExpiryHeap<>();
     private long order;
@@ -100,6 +97,19 @@ public final class RateTable<K> {
             slots.remove(longest.key);
             full.remove(longest);
         }
+    }
+
+    /** Gives back the memory of keys whose buckets are full again; no answer changes by that. */
+    public void expire(long nowNs) {
+        if (full.nextNs() > nowNs) {
+            return;
+        }
+        for (Slot<K> slot = full.first(); slot != null && slot.expiresNs <= nowNs; slot = full.first()) {
+            slots.remove(slot.key);
+            full.remove(slot);
+        }
+        slots.shrink();
+        full.shrink();
     }
 
     /** Whether this key has so many tokens now; it is not remembered for being asked about. */

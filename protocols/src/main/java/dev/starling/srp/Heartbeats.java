@@ -68,8 +68,7 @@ final class Heartbeats {
             return false;
         }
         nextNs = now + Math.max(SECOND, context.config.timers().keepalive() / LOOKS_A_TICK);
-        context.budget.expire(now);
-        context.seenPackets.expire(now);
+        context.expire();
         contacts.expire();
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
             if (peer.direct()) {

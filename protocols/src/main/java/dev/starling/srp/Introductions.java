@@ -41,6 +41,11 @@ final class Introductions {
         made = new ExpiringMap<>(Math.max(PAIRS, 2 * context.config.limits().peers()));
     }
 
+    /** Forgets the pairs that may be introduced again. */
+    void expire() {
+        made.expire(context.now());
+    }
+
     /** The peers that one may be introduced to: living ones that it is not known to have been introduced to lately. */
     private Predicate<KnownPeer> fit(KnownPeer about) {
         return peer -> peer != about

@@ -131,6 +131,13 @@ final class JoinHandler {
                 : context.now() + jittered(context.config.timers().keepalive());
     }
 
+    /** Gives back the memory of what is over. */
+    void expire() {
+        waiting.expire(context.now());
+        rates.expire(context.now());
+        introductions.expire();
+    }
+
     /** Whether connections come only from what the user names and from peers that begin them. */
     private boolean seeksNone() {
         return context.config.limits().degree() == 0;

@@ -47,6 +47,7 @@ final class SrpContext {
     final SeenPackets seenPackets;
     final SendQueue queue;
     final AddressBudget budget;
+    final ReceiveRates rates;
     private final ReferenceQuota referenceQuota;
     final ComposedIds composed = new ComposedIds();
     final Groups groups = new Groups();
@@ -83,6 +84,7 @@ final class SrpContext {
         seenPackets = new SeenPackets(limits.gateEntries());
         queue = queue(limits);
         budget = budget(this.config);
+        rates = rates(limits);
         referenceQuota = new ReferenceQuota(limits.peers());
     }
 
@@ -175,6 +177,14 @@ final class SrpContext {
     /** Sends what has waited and may go now. */
     void drain() {
         queue.drain(now(), this::sendNow);
+    }
+
+    /** Gives back the memory of what is over. */
+    void expire() {
+        budget.expire(now());
+        seenPackets.expire(now());
+        rates.expire(now());
+        queue.expire(now());
     }
 
     /** The message that a packet follows, by the id under which it was delivered here. */

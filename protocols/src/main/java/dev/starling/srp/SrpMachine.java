@@ -16,7 +16,6 @@ import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.Feeds;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.Proof;
-import dev.starling.srp.sending.ReceiveRates;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.Note;
 import java.util.ArrayList;
@@ -76,7 +75,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Queries queries;
     private final Gaps gaps;
     private final Streams streams;
-    private final ReceiveRates rates;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     /** A heartbeat to all is cheap, and a chat pauses often. */
     private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
@@ -110,7 +108,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         queries = new Queries(context, multicast, this::fetched);
         gaps = new Gaps(context, contacts, publishHandler, comparisons, queries);
         streams = new Streams(context);
-        rates = SrpContext.rates(context.config.limits());
     }
 
     /** What follows from the coming and going of peers. */
@@ -332,7 +329,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     private boolean withinRate(@Nullable KnownPeer sender, Endpoint from, SrpType type) {
         boolean spreads = type == SrpType.PUBLISH || type == SrpType.JOIN;
-        return rates.take(from, sender != null && sender.direct(), spreads, context.now());
+        return context.rates.take(from, sender != null && sender.direct(), spreads, context.now());
     }
 
     private void dispatch(int socket, Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
@@ -452,6 +449,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
         bootstraps.tick();
         if (contacts.heartbeats.tick()) {
+            joinHandler.expire();
             feeds.choose();
         }
         feeds.tick();

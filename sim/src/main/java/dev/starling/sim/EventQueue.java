@@ -49,6 +49,8 @@ public final class EventQueue {
     private final TimeHeap far = new TimeHeap();
     private final TimeHeap late = new TimeHeap();
     private final ArrayDeque<Slot> free = new ArrayDeque<>();
+    /** Apart, since they are thousands of times as large: by and by every fine slot would be one of them. */
+    private final ArrayDeque<Slot> freeCoarse = new ArrayDeque<>();
     /** Number of the fine slot that is being drained, counted from time 0. */
     private long fineAt = -1;
     /** Number of the coarse slot whose events are in fine slots. */
@@ -103,7 +105,8 @@ public final class EventQueue {
     private void put(@Nullable Slot[] wheel, int index, long timeNs, Object event) {
         Slot slot = wheel[index];
         if (slot == null) {
-            slot = free.isEmpty() ? new Slot() : free.pop();
+            ArrayDeque<Slot> used = wheel == fine ? free : freeCoarse;
+            slot = used.isEmpty() ? new Slot() : used.pop();
             wheel[index] = slot;
         }
         slot.add(timeNs, event);
@@ -220,7 +223,7 @@ public final class EventQueue {
                 slot.items[i] = null;
             }
             slot.count = 0;
-            free.push(slot);
+            freeCoarse.push(slot);
         }
     }
 

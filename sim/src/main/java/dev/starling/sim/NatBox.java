@@ -43,8 +43,8 @@ final class NatBox {
     private final SplittableRandom random;
     private final NatPorts ports;
     private List<IpAddress> externals;
-    private final Map<MappingKey, Mapping> byKey = new LinkedHashMap<>(2);
-    private final Map<Slot, Mapping> bySlot = new LinkedHashMap<>(2);
+    private Map<MappingKey, Mapping> byKey = new LinkedHashMap<>(2);
+    private Map<Slot, Mapping> bySlot = new LinkedHashMap<>(2);
     /** Flows that an inbound collision has moved to a port of their own. */
     private final Map<MappingKey, Mapping> moved = new LinkedHashMap<>(2);
 
@@ -54,6 +54,8 @@ final class NatBox {
     private final Map<IpAddress, Integer> counts = new HashMap<>(2);
     private int flows;
     private long sweptNs;
+    /** No mapping or flow ends before, so that a sweep would find none. */
+    private long firstEndNs;
 
     NatBox(NatConfig config, IpAddress external, SplittableRandom random) {
         this(config, List.of(external), random);
@@ -203,7 +205,7 @@ final class NatBox {
             filter = new Filter(nowNs);
             mapping.filters.put(key, filter);
         }
-        filter.expiresNs = nowNs + life(filter, nowNs);
+        renew(filter, nowNs);
         mapping.expiresNs = Math.max(mapping.expiresNs, filter.expiresNs);
         return mapping.external;
     }
@@ -325,17 +327,40 @@ final class NatBox {
             return;
         }
         sweptNs = nowNs;
-        for (Mapping mapping : List.copyOf(bySlot.values())) {
+        if (nowNs >= firstEndNs || !config.lives().absolute().isZero()) {
+            sweepMappings(nowNs);
+        }
+        reserved.values().removeIf(until -> until <= nowNs);
+        freed.values().removeIf(port -> port.untilNs() <= nowNs);
+    }
+
+    private void sweepMappings(long nowNs) {
+        firstEndNs = Long.MAX_VALUE;
+        List<Mapping> all = List.copyOf(bySlot.values());
+        for (Mapping mapping : all) {
             if (live(mapping, nowNs)) {
                 int before = mapping.filters.size();
                 mapping.filters.values().removeIf(filter -> filter.expiresNs <= nowNs);
                 flows -= before - mapping.filters.size();
+                mapping.filters = shrunk(mapping.filters, before);
+                firstEndNs = Math.min(firstEndNs, mapping.expiresNs);
+                mapping.filters.values().forEach(filter -> firstEndNs = Math.min(firstEndNs, filter.expiresNs));
             } else {
                 remove(mapping, nowNs);
             }
         }
-        reserved.values().removeIf(until -> until <= nowNs);
-        freed.values().removeIf(port -> port.untilNs() <= nowNs);
+        byKey = shrunk(byKey, all.size());
+        bySlot = shrunk(bySlot, all.size());
+    }
+
+    /** A traversal opens a thousand flows that end together, and a map would keep their room. */
+    private static <K, V> Map<K, V> shrunk(Map<K, V> map, int before) {
+        return map.size() < before / 2 ? new LinkedHashMap<>(map) : map;
+    }
+
+    private void renew(Filter filter, long nowNs) {
+        filter.expiresNs = nowNs + life(filter, nowNs);
+        firstEndNs = Math.min(firstEndNs, filter.expiresNs);
     }
 
     private long life(Filter filter, long nowNs) {
@@ -374,7 +399,7 @@ final class NatBox {
             }
             case RESET -> filter.reset = true;
         }
-        filter.expiresNs = nowNs + life(filter, nowNs);
+        renew(filter, nowNs);
         mapping.expiresNs = mapping.filters.values().stream()
                 .mapToLong(flow -> flow.expiresNs)
                 .max()
@@ -399,7 +424,7 @@ final class NatBox {
         if (mapping != null && filter != null && nowNs < filter.expiresNs) {
             filter.replied = true;
             if (config.lives().refreshInbound()) {
-                filter.expiresNs = nowNs + life(filter, nowNs);
+                renew(filter, nowNs);
                 mapping.expiresNs = Math.max(mapping.expiresNs, filter.expiresNs);
             }
             return mapping.inner;
@@ -432,7 +457,7 @@ final class NatBox {
             flows++;
         }
         filter.replied = true;
-        filter.expiresNs = nowNs + life(filter, nowNs);
+        renew(filter, nowNs);
         mapping.expiresNs = filter.expiresNs;
     }
 

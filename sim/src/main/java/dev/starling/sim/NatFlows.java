@@ -46,7 +46,7 @@ final class NatFlows {
         final Slot slot;
         final long createdNs;
         long expiresNs;
-        final Map<FilterKey, Filter> filters = new LinkedHashMap<>(2);
+        Map<FilterKey, Filter> filters = new LinkedHashMap<>(2);
 
         Mapping(Endpoint inner, Endpoint external, MappingKey key, Slot slot, long createdNs) {
             this.inner = inner;

@@ -99,7 +99,7 @@ public final class KnownPeer {
     PeerTable.@Nullable Network network;
 
     /** The groups in which it has shown itself, and when it last did, the longest known first. */
-    public final SequencedMap<GroupId, Long> groups = new LinkedHashMap<>();
+    public final SequencedMap<GroupId, Long> groups = new LinkedHashMap<>(2);
 
     public KnownPeer(Bytes id, Endpoint endpoint) {
         this.id = id;

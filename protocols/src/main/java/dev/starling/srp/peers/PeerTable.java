@@ -38,6 +38,9 @@ public final class PeerTable {
         }
     }
 
+    /** The peers that have shown themselves in a group; they all share its id. */
+    private record Members(GroupId group, List<KnownPeer> peers) {}
+
     private final int max;
     /** The longest known first. */
     private final Map<Bytes, KnownPeer> byId = new LinkedHashMap<>();
@@ -45,7 +48,7 @@ public final class PeerTable {
     private final Map<Endpoint, KnownPeer> byEndpoint = new LinkedHashMap<>();
     private final Map<IpAddress, Network> networks = new LinkedHashMap<>();
     // Looked up, never iterated.
-    private final Map<GroupId, List<KnownPeer>> members = new HashMap<>();
+    private final Map<GroupId, Members> members = new HashMap<>(4);
     // Drawing changes the order of these lists; nothing else depends on it.
     private final List<KnownPeer> direct = new ArrayList<>();
     private final List<KnownPeer> indexed = new ArrayList<>();
@@ -243,8 +246,9 @@ public final class PeerTable {
         if (group.clusterId().isZero() || byId.get(peer.id) != peer) {
             return;
         }
-        if (peer.groups.put(group, nowNs) == null) {
-            members.computeIfAbsent(group, id -> new ArrayList<>(1)).add(peer);
+        Members known = members.computeIfAbsent(group, id -> new Members(id, new ArrayList<>(1)));
+        if (peer.groups.put(known.group(), nowNs) == null) {
+            known.peers().add(peer);
             if (peer.groups.size() > GROUPS_MAX) {
                 goneFrom(peer, peer.groups.firstEntry().getKey());
             }
@@ -253,10 +257,10 @@ public final class PeerTable {
 
     /** Notes that the peer is no longer in a group. */
     public void goneFrom(KnownPeer peer, GroupId group) {
-        List<KnownPeer> list = members.get(group);
-        if (peer.groups.remove(group) != null && list != null) {
-            takeOut(list, peer);
-            if (list.isEmpty()) {
+        Members known = members.get(group);
+        if (peer.groups.remove(group) != null && known != null) {
+            takeOut(known.peers(), peer);
+            if (known.peers().isEmpty()) {
                 members.remove(group);
             }
         }
@@ -264,7 +268,8 @@ public final class PeerTable {
 
     /** How many peers have shown themselves in a group. */
     public int countIn(GroupId group) {
-        return members.getOrDefault(group, List.of()).size();
+        Members known = members.get(group);
+        return known == null ? 0 : known.peers().size();
     }
 
     public void remove(KnownPeer peer) {
@@ -345,8 +350,8 @@ public final class PeerTable {
 
     /** Some of those that fit and have shown themselves in a group, at random. */
     public List<KnownPeer> drawFrom(GroupId group, int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
-        List<KnownPeer> list = members.get(group);
-        return list == null ? new ArrayList<>() : draw(list, count, random, wanted);
+        Members known = members.get(group);
+        return known == null ? new ArrayList<>() : draw(known.peers(), count, random, wanted);
     }
 
     private static List<KnownPeer> draw(

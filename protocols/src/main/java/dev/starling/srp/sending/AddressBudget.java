@@ -217,5 +217,7 @@ public final class AddressBudget {
         credits.expire(nowNs);
         validated.expire(nowNs);
         bursts.expire(nowNs);
+        tries.expire(nowNs);
+        probesTo.expire(nowNs);
     }
 }

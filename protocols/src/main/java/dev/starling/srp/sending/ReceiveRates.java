@@ -35,4 +35,12 @@ public final class ReceiveRates {
         RateTable<Endpoint> ofConnected = spreads ? spreading : control;
         return (connected ? ofConnected : ofStrangers).take(from, 1, nowNs);
     }
+
+    /** Gives back the memory of endpoints that may send as much as new ones. */
+    public void expire(long nowNs) {
+        spreadingOfStrangers.expire(nowNs);
+        controlOfStrangers.expire(nowNs);
+        spreading.expire(nowNs);
+        control.expire(nowNs);
+    }
 }

@@ -68,7 +68,7 @@ final class SendLane {
     private final SendClass of;
     private final int index;
     /** Flows whose destinations may be sent to, in the order of their turns. Never iterated, so hashes do not matter. */
-    private final LinkedHashSet<Flow> turns = new LinkedHashSet<>();
+    private final LinkedHashSet<Flow> turns = new LinkedHashSet<>(2);
 
     private @Nullable Item oldest;
     private @Nullable Item youngest;

@@ -279,6 +279,11 @@ public final class SendQueue {
         return dropped[of.ordinal()];
     }
 
+    /** Gives back the memory of endpoints that nothing has gone to lately. */
+    public void expire(long nowNs) {
+        rates.expire(nowNs);
+    }
+
     /** Forgets all that waits. */
     void clear() {
         destinations.clear();

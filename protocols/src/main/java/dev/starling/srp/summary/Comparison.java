@@ -1,14 +1,16 @@
 package dev.starling.srp.summary;
 
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /** How far the comparison of caches with one peer has come (docs/protocol/srp.md §8). */
 public final class Comparison {
     private static final int DIFFERING_MAX = 4096;
 
-    /** Parts of both caches, by prefix, that differ and are to be looked at one digit deeper. */
-    private final SequencedSet<String> differing = new LinkedHashSet<>(0);
+    /** Parts of both caches, by prefix, that differ and are to be looked at one digit deeper; null for none, as with most peers. */
+    private @Nullable SequencedSet<String> differing;
 
     private boolean wanted;
 
@@ -34,16 +36,22 @@ public final class Comparison {
 
     /** Notes a difference; false when there are too many. */
     public boolean differs(String prefix) {
+        if (differing == null) {
+            differing = new LinkedHashSet<>();
+        }
         return differing.contains(prefix) || (differing.size() < DIFFERING_MAX && differing.add(prefix));
     }
 
     public boolean goesOn() {
-        return !differing.isEmpty();
+        return differing != null;
     }
 
     public String next() {
         summaries++;
-        return differing.removeFirst();
+        SequencedSet<String> left = Objects.requireNonNull(differing);
+        String prefix = left.removeFirst();
+        differing = left.isEmpty() ? null : left;
+        return prefix;
     }
 
     /** A packet that one side lacked has been found. */
@@ -74,7 +82,7 @@ public final class Comparison {
     }
 
     public void clear() {
-        differing.clear();
+        differing = null;
         wanted = false;
     }
 }
