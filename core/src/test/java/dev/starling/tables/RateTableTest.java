@@ -84,6 +84,22 @@ final class RateTableTest {
     }
 
     @Test
+    void sweeping_out_full_buckets_changes_no_answer() {
+        SplittableRandom random = new SplittableRandom(3);
+        RateTable<Integer> swept = RateTable.perSecond(20, 5, 1000);
+        RateTable<Integer> kept = RateTable.perSecond(20, 5, 1000);
+        long now = 0;
+        for (int step = 0; step < 20_000; step++) {
+            now += random.nextInt(step % 1000 < 900 ? 100_000 : 20_000_000);
+            int key = random.nextInt(step % 1000 < 900 ? 200 : 3);
+            assertThat(swept.take(key, 2, now)).as("step %d", step).isEqualTo(kept.take(key, 2, now));
+            swept.expire(now);
+        }
+        assertThat(swept.size()).isLessThanOrEqualTo(3);
+        assertThat(kept.size()).isEqualTo(200);
+    }
+
+    @Test
     void the_same_calls_forget_the_same_keys() {
         List<List<Boolean>> runs = new ArrayList<>();
         for (int run = 0; run < 2; run++) {

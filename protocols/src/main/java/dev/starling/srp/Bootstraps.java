@@ -1,18 +1,29 @@
 package dev.starling.srp;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.identity.Hashes;
+import dev.starling.srp.peers.AddressBook;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.peers.Scouts;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 
-/** The publicly reachable peers that the user named: pinged until they answer, and again when they are lost. */
+/**
+ * The ways into the network that need no introduction. Peers that the user named are pinged until they answer, and again when they are lost; those of an
+ * earlier life a few times; and public peers are kept in a book for the {@link Scouts}.
+ */
 final class Bootstraps {
     private static final int MAX = 256;
-    private static final int REMEMBERED_TRIES = 5;
+    private static final int REMEMBERED_TRIES = 3;
     private static final long FIRST_RETRY_NS = 250_000_000L;
     private static final long LAST_RETRY_NS = 8_000_000_000L;
+
+    private static final long REMEMBERED_RETRY_NS = 1_000_000_000L;
+    private static final int SECRET_BYTES = 16;
 
     private static final class Entry {
         long nextNs;
@@ -23,11 +34,18 @@ final class Bootstraps {
 
     private final SrpContext context;
     private final Contacts contacts;
-    private final Map<Endpoint, Entry> entries = new LinkedHashMap<>();
+    private final Map<Endpoint, Entry> entries = new LinkedHashMap<>(4);
+    private final AddressBook book;
+    final Scouts scouts;
 
     Bootstraps(SrpContext context, Contacts contacts) {
         this.context = context;
         this.contacts = contacts;
+        book = new AddressBook(Hashes.hkdfSha256(
+                context.setup.identity().seed().shared(),
+                Bytes.utf8("starling srp addresses").shared(),
+                SECRET_BYTES));
+        scouts = new Scouts(book, context.peers, new Scouting());
     }
 
     void add(Endpoint endpoint) {
@@ -40,17 +58,59 @@ final class Bootstraps {
             return;
         }
         context.budget.trusted(endpoint);
-        entries.computeIfAbsent(endpoint, e -> new Entry()).nextNs = context.now();
+        Entry entry = new Entry();
+        entry.nextNs = context.now();
+        entries.put(endpoint, entry);
     }
 
-    /** A peer of an earlier life, untried: asked a few times whether it is still there. */
-    void remembered(SrpState.KnownPeer peer) {
-        if (entries.size() < MAX
-                && !entries.containsKey(peer.endpoint())
-                && !peer.endpoint().equals(context.mainLocal)) {
-            context.budget.trusted(peer.endpoint());
+    /** Whether this peer looks for neighbours at all. */
+    private boolean seeks() {
+        return !context.setup.indexed() && context.config.limits().degree() > 0;
+    }
+
+    /** A peer has been introduced by the one at {@code source}, or has connected from there. */
+    void heard(Bytes id, Endpoint at, int natBits, Endpoint source) {
+        if (seeks() && natBits == NatType.UNRESTRICTED.bits()) {
+            book.heard(new AddressBook.Address(id, at), source);
+        }
+    }
+
+    /** What a later life begins with: the peers that are connected, and before them the other tried addresses, without a NAT type. */
+    List<SrpState.KnownPeer> known() {
+        Map<Endpoint, SrpState.KnownPeer> known = new LinkedHashMap<>();
+        for (AddressBook.Address each : book.tried()) {
+            known.put(each.at(), new SrpState.KnownPeer(each.id(), each.at(), 0, /* indexed= */ false));
+        }
+        for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
+            known.put(peer.endpoint, new SrpState.KnownPeer(peer.id, peer.endpoint, peer.natBits, peer.indexed));
+        }
+        return List.copyOf(known.values());
+    }
+
+    /**
+     * The neighbours of an earlier life are asked whether they are still there; tried addresses go back into the book. None is trusted as a named peer is:
+     * whoever had crowded round us then would be so for ever.
+     */
+    void restore(List<SrpState.KnownPeer> known) {
+        for (SrpState.KnownPeer peer : known) {
+            if (peer.peerId().equals(context.selfId) || peer.endpoint().equals(context.mainLocal)) {
+                continue;
+            }
+            boolean onlyTried = seeks() && !peer.indexed() && peer.natBits() == 0;
+            if (onlyTried || (seeks() && !peer.indexed() && peer.natBits() == NatType.UNRESTRICTED.bits())) {
+                book.answered(new AddressBook.Address(peer.peerId(), peer.endpoint()));
+            }
+            if (!onlyTried) {
+                remember(peer);
+            }
+        }
+    }
+
+    private void remember(SrpState.KnownPeer peer) {
+        if (entries.size() < MAX && !entries.containsKey(peer.endpoint())) {
             Entry entry = new Entry();
             entry.nextNs = context.now();
+            entry.retryNs = REMEMBERED_RETRY_NS;
             entry.triesLeft = REMEMBERED_TRIES;
             entry.indexed = peer.indexed();
             entries.put(peer.endpoint(), entry);
@@ -87,14 +147,54 @@ final class Bootstraps {
                 entry.nextNs = now + context.config.timers().keepalive();
                 continue;
             }
-            context.send(
-                    each.getKey(),
-                    SrpMachine.MAIN,
-                    contacts.connectionPing(contacts.expectPong(each.getKey(), SrpMachine.MAIN, entry.indexed)),
-                    SendClass.CONTROL);
-            entry.triesLeft -= entry.triesLeft == Integer.MAX_VALUE ? 0 : 1;
+            SrpPacket ping =
+                    contacts.connectionPing(contacts.expectPong(each.getKey(), SrpMachine.MAIN, entry.indexed));
+            if (context.probe(each.getKey(), SrpMachine.MAIN, ping) && entry.triesLeft != Integer.MAX_VALUE) {
+                entry.triesLeft--;
+            }
             entry.nextNs = now + entry.retryNs;
             entry.retryNs = Math.min(2 * entry.retryNs, LAST_RETRY_NS);
+        }
+    }
+
+    /** What scouts know and do here. */
+    private final class Scouting implements Scouts.Surroundings {
+        @Override
+        public long now() {
+            return context.now();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return context.random();
+        }
+
+        @Override
+        public boolean isStranded() {
+            return context.peers.neighbours()
+                            < Math.min(
+                                    JoinHandler.SETTLED_DEGREE,
+                                    context.config.limits().degree())
+                    && !context.peers.anyDirect(peer -> context.budget.isTrusted(peer.endpoint));
+        }
+
+        @Override
+        public boolean isQuiet() {
+            return context.isCalm();
+        }
+
+        @Override
+        public void look(Endpoint at) {
+            context.probe(at, SrpMachine.MAIN, contacts.lookingPing(at));
+        }
+
+        @Override
+        public void connect(Endpoint at, boolean needy) {
+            SrpPacket ping = contacts.connectionPing(contacts.expectPong(at, SrpMachine.MAIN, /* bootstrap= */ false));
+            context.probe(
+                    at,
+                    SrpMachine.MAIN,
+                    needy ? ping.with().usr2(Memberships.FEW).build() : ping);
         }
     }
 }

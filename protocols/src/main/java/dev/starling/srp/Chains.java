@@ -138,6 +138,8 @@ final class Chains {
         if (waiting == null) {
             return null;
         }
+        // While a message gets on, however slowly, the rest of it stays.
+        pen.extend(head, nowNs + PEN_NS, nowNs);
         Penned<Origin> found = waiting.remove(index);
         if (found != null) {
             penBytes -= found.packet().message().length();

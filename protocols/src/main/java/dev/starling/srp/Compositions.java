@@ -14,13 +14,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class Compositions {
     private static final int PER_SENDER_MAX = 8;
+    /** So long after its last new fragment a message is given up; and so long after its first, however slow the path. */
     private static final long OPEN_NS = 10_000_000_000L;
+
+    private static final long OPEN_MAX_NS = 12 * OPEN_NS;
 
     private static final class Composition {
         final Bytes sender;
+        final long endNs;
         final Map<Integer, SrpPacket> parts = new TreeMap<>();
 
-        Composition(Bytes sender) {
+        Composition(Bytes sender, long endNs) {
+            this.endNs = endNs;
             this.sender = sender;
         }
     }
@@ -64,10 +69,12 @@ final class Compositions {
             if (!roomFor(sender, nowNs)) {
                 throw new BadComposition("too many open");
             }
-            composition = new Composition(sender);
+            composition = new Composition(sender, nowNs + OPEN_MAX_NS);
             open.put(headId, composition, nowNs + OPEN_NS);
         }
-        composition.parts.putIfAbsent(packet.index(), packet);
+        if (composition.parts.putIfAbsent(packet.index(), packet) == null) {
+            open.extend(headId, Math.min(composition.endNs, nowNs + OPEN_NS), nowNs);
+        }
         SrpPacket head = composition.parts.get(0);
         if (head == null) {
             return null;

@@ -9,10 +9,12 @@ import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
 import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.Greeting;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.Moves;
 import dev.starling.srp.peers.Proof;
 import dev.starling.srp.sending.NamedAddresses;
+import dev.starling.srp.sending.Pace;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,27 @@ final class Contacts {
     /** Of the connections that are accepted beyond those sought, one network has at most half. */
     private static final int NETWORK_SHARE = 2;
 
+    /** Why a ping was sent. */
+    private enum Purpose {
+        USUAL,
+        /** To a peer that counts as indexed unless it says otherwise. */
+        BOOTSTRAP,
+        /** It had no room to tell our groups. */
+        CHALLENGE,
+        /** No connection follows from its answer. */
+        LOOK
+    }
+
     /**
      * A ping that waits for its pong.
      *
-     * @param small whether it had no room to tell our groups
+     * @param mark where it measures the path
      */
-    private record PendingPing(Endpoint to, int socket, boolean bootstrap, boolean small) {}
+    private record PendingPing(Endpoint to, int socket, Purpose purpose, long atNs, Pace.@Nullable Mark mark) {
+        boolean bootstrap() {
+            return purpose == Purpose.BOOTSTRAP;
+        }
+    }
 
     /** What others do about connections. */
     interface Listener {
@@ -55,6 +72,9 @@ final class Contacts {
 
         /** A peer has enough connections and wants none of ours. */
         void refused(Bytes peerId);
+
+        /** One that was only looked for has answered. */
+        void found(Bytes peerId, Endpoint at, boolean sameCache);
 
         /** Others see us at another address than before. */
         void seenElsewhere();
@@ -131,9 +151,30 @@ final class Contacts {
                 .usr4(context.mark());
     }
 
+    /** Asks whether somebody is there. It tells no NAT type, so neither kind of peer takes it for a connection. */
+    SrpPacket lookingPing(Endpoint to) {
+        SrpBody.Ping body = new PingBuilder(context.selfId)
+                .isConnection(true)
+                .pingId(expectPong(new PendingPing(to, SrpMachine.MAIN, Purpose.LOOK, context.now(), null)))
+                .cacheSummaryHash(context.cache.hash())
+                .uptime(context.uptimeMs())
+                .timestamp(context.epochMs())
+                .build();
+        return context.control(SrpType.PING, body)
+                .clusterId(context.setup.clusterId())
+                .usr4(context.mark())
+                .build();
+    }
+
     /** Remembers a ping so that its pong counts as proof; returns the id to send. */
     String expectPong(Endpoint to, int socket, boolean bootstrap) {
-        return expectPong(new PendingPing(to, socket, bootstrap, /* small= */ false));
+        return expectPong(
+                new PendingPing(to, socket, bootstrap ? Purpose.BOOTSTRAP : Purpose.USUAL, context.now(), null));
+    }
+
+    /** The same for a ping that measures the path. */
+    String expectPong(KnownPeer peer, Pace.Mark mark) {
+        return expectPong(new PendingPing(peer.endpoint, peer.socket, Purpose.USUAL, context.now(), mark));
     }
 
     private String expectPong(PendingPing ping) {
@@ -288,7 +329,8 @@ final class Contacts {
             return;
         }
         challenged.put(from, Boolean.TRUE, context.now() + SECOND / 2);
-        SrpPacket.Builder ping = pinging(expectPong(new PendingPing(from, socket, false, /* small= */ true)));
+        SrpPacket.Builder ping =
+                pinging(expectPong(new PendingPing(from, socket, Purpose.CHALLENGE, context.now(), null)));
         for (GroupId group : context.groups.ids()) {
             ping.subclusterId(group.subclusterId()).usr3(GroupMarks.LATER);
             break;
@@ -314,10 +356,23 @@ final class Contacts {
         PendingPing ping = pingId == null ? null : pending.get(pingId, context.now());
         if (pingId != null && ping != null && from.equals(ping.to())) {
             context.budget.validated(from, context.now());
+            if (ping.purpose() == Purpose.LOOK) {
+                pending.remove(pingId, context.now());
+                listener.found(
+                        pong.responderPeerId(), from, context.cache.hash().equals(pong.cacheSummaryHash()));
+                return;
+            }
             if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.marked(packet) && !ping.bootstrap()) {
                 context.reject(SrpRejection.ENOUGH_PEERS, "they have enough");
                 listener.refused(pong.responderPeerId());
                 return;
+            }
+            Pace.Mark mark = ping.mark();
+            if (mark != null) {
+                long count = SrpContext.marked(packet)
+                        ? Greeting.countOf(packet.usr1()).orElse(Pace.UNCOUNTED)
+                        : Pace.UNCOUNTED;
+                context.queue.answered(from, mark, count, context.now());
             }
             if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
                 listener.seenElsewhere();
@@ -390,6 +445,9 @@ final class Contacts {
         context.peers.state(peer, KnownPeer.State.DIRECT);
         peer.provenNs = context.now();
         peer.proxyId = null;
+        if (ping.mark() == null) {
+            peer.tookNs(context.now() - ping.atNs());
+        }
         greetings.told(peer, packet, proof);
         heard(peer, packet);
         if (first) {
@@ -399,7 +457,9 @@ final class Contacts {
             if (context.natBits != 0 && !Boolean.TRUE.equals(pong.isConnection())) {
                 // Our ping went out before we knew our own type, so it was not taken for a connection.
                 context.send(peer, connectionPing(expectPong(from, socket, false)), SendClass.CONTROL);
-            } else if (ping.small() && peer.starling && !context.groups.ids().isEmpty()) {
+            } else if (ping.purpose() == Purpose.CHALLENGE
+                    && peer.starling
+                    && !context.groups.ids().isEmpty()) {
                 heartbeats.ask(peer);
             }
         }
@@ -473,6 +533,9 @@ final class Contacts {
         peer.unanswered = 0;
         greetings.gone(peer);
         boolean connected = peer.connected();
+        if (peer.direct() && context.peers.at(peer.endpoint) == peer) {
+            context.abandon(peer);
+        }
         if (peer.indexed) {
             context.peers.state(peer, KnownPeer.State.KNOWN);
         } else {

@@ -62,6 +62,11 @@ final class Greetings {
         return Greeting.ofPing(flags());
     }
 
+    /** For a ping that measures the path. */
+    Bytes counting() {
+        return Greeting.ofPing(flags() | Greeting.COUNT);
+    }
+
     /** What notes from this endpoint have to begin with: who forges it as a source never learns that. */
     long tokenFor(Endpoint from) {
         byte[] port = {(byte) (from.port() >> 8), (byte) from.port()};
@@ -84,6 +89,8 @@ final class Greetings {
         if (asked.has(Greeting.PROVE)) {
             pong.usr2(context.setup.identity().publicKey())
                     .sig(greeting.sign(context.setup.identity(), ping.requesterPeerId(), pingId));
+        } else if (asked.has(Greeting.COUNT) && known != null && known.direct()) {
+            pong.usr1(greeting.encode(known.received));
         }
     }
 

@@ -27,7 +27,6 @@ final class Handovers {
     private static final int WAITING_MAX = 32_768;
     private static final int OFFERED_MAX = 32_768;
     private static final int AT_ONCE = 2048;
-    private static final int QUEUE_LOW = 256;
     private static final long PACE_NS = 5 * MS;
     /** Differences are found in the order of ids: a moment later they can be sent in the order of their age. */
     private static final long GATHER_NS = 20 * MS;
@@ -47,6 +46,13 @@ final class Handovers {
     /** A peer whose feeders have failed to bring it so young a packet passes it on: those that it feeds may lack it, too. */
     private static final long YOUNG_NS = 3000 * MS;
 
+    /** What feeders may be bringing a peer is not handed over by a comparison older than this; and so long they may take on slow lines. */
+    private static final long FRESH_NS = 1000 * MS;
+
+    private static final long SLOW_FEEDING_NS = 300_000 * MS;
+
+    private record Planned(Bytes packetId, long atNs) {}
+
     private record Offer(Bytes peerId, Bytes packetId) {}
 
     private record Offered(long waitNs, long againNs) {}
@@ -54,7 +60,7 @@ final class Handovers {
     private final SrpContext context;
     private final Heartbeats heartbeats;
     /** By peer, the one whose turn it is first; then by the packets' age. */
-    private final SequencedMap<Bytes, SortedMap<Long, Bytes>> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Bytes, SortedMap<Long, Planned>> waiting = new LinkedHashMap<>();
 
     private final ExpiringMap<Offer, Offered> offered = new ExpiringMap<>(OFFERED_MAX);
     private int count;
@@ -87,7 +93,7 @@ final class Handovers {
                 return any;
             }
             any = true;
-            if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>()).put(context.cache.age(id), id) == null) {
+            if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>()).put(context.cache.age(id), new Planned(id, context.now())) == null) {
                 count++;
                 nextNs = Math.min(nextNs, context.now() + GATHER_NS);
             }
@@ -95,9 +101,9 @@ final class Handovers {
         return any;
     }
 
-    /** Whether packets wait for this peer. */
+    /** Whether packets wait for this peer, here or many in the send queue: a comparison would find them missing. */
     boolean waitFor(KnownPeer peer) {
-        return waiting.containsKey(peer.id);
+        return waiting.containsKey(peer.id) || context.isBacklogged(peer, SendClass.SYNC);
     }
 
     /** An own packet has been published to a peer: should it show that it lacks it, that one is still on its way. */
@@ -124,29 +130,37 @@ final class Handovers {
             return;
         }
         offered.expire(context.now());
-        Set<Bytes> silent = new HashSet<>();
-        while (waiting.size() > silent.size() && context.queue.waiting() < QUEUE_LOW) {
-            Map.Entry<Bytes, SortedMap<Long, Bytes>> turn = waiting.pollFirstEntry();
+        Set<Bytes> passedOver = new HashSet<>();
+        while (waiting.size() > passedOver.size() && context.queue.waiting() < context.config.limits().sendQueue() / 2) {
+            Map.Entry<Bytes, SortedMap<Long, Planned>> turn = waiting.pollFirstEntry();
             KnownPeer peer = context.peers.get(turn.getKey());
-            SortedMap<Long, Bytes> packets = turn.getValue();
+            SortedMap<Long, Planned> packets = turn.getValue();
             if (peer == null || !peer.direct()) {
                 count -= packets.size();
                 continue;
             }
-            if (heartbeats.hears(peer)) {
-                Bytes oldest = packets.remove(packets.firstKey());
+            if (heartbeats.hears(peer) && !context.isBacklogged(peer, SendClass.SYNC)) {
+                Planned oldest = packets.remove(packets.firstKey());
                 count--;
-                if (oldest != null) {
-                    send(peer, oldest);
+                if (oldest != null && !isOvertaken(peer, oldest)) {
+                    send(peer, oldest.packetId());
                 }
             } else {
-                silent.add(peer.id);
+                passedOver.add(peer.id);
             }
             if (!packets.isEmpty()) {
                 waiting.putLast(peer.id, packets);
             }
         }
         nextNs = waiting.isEmpty() ? Env.NEVER : context.now() + PACE_NS;
+    }
+
+    /** Whether the peer may have got the packet from its feeders since it was found missing; if not, the next comparison finds it again. */
+    private boolean isOvertaken(KnownPeer peer, Planned planned) {
+        long now = context.now();
+        return peer.choosesFeeders
+                && now - planned.atNs() > FRESH_NS
+                && context.cache.spreadingForNs(planned.packetId(), now) < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
     }
 
     private void send(KnownPeer peer, Bytes packetId) {

@@ -1,5 +1,6 @@
 package dev.starling.srp;
 
+import dev.starling.srp.sending.Paces;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.body.PingBuilder;
@@ -25,7 +26,7 @@ final class Heartbeats {
     /** Packets that go to a silent peer before it is asked, and how long they go on without an answer. */
     private static final int ASKED_AFTER = 128;
 
-    private static final long PATIENCE_NS = 500_000_000L;
+    private static final long PATIENCE_NS = 2 * SECOND;
     private static final long ASKED_AGAIN_NS = 40_000_000L;
 
     private final SrpContext context;
@@ -117,22 +118,42 @@ final class Heartbeats {
                     contacts.connectionPing(contacts.expectPong(peer.endpoint, peer.socket, false)),
                     SendClass.CONTROL);
         } else {
-            SrpBody.Ping body = new PingBuilder(context.selfId)
-                    .natType(context.natBits)
-                    .pingId(contacts.expectPong(peer.endpoint, peer.socket, false))
-                    .uptime(context.uptimeMs())
-                    .timestamp(context.epochMs())
-                    .build();
-            SrpPacket packet = context.control(SrpType.PING, body)
-                    .clusterId(context.setup.clusterId())
-                    .usr1(contacts.greetings.again(peer))
-                    .usr2(contacts.memberships.need(null))
-                    .usr3(context.groupMarks())
-                    .usr4(context.mark())
-                    .build();
-            context.send(peer, packet, SendClass.CONTROL);
+            ping(peer, contacts.expectPong(peer.endpoint, peer.socket, false), contacts.greetings.again(peer));
         }
         peer.unanswered++;
+    }
+
+    /** Sends the pings that measure paths on which much goes (§20). One that is not answered says nothing about the peer's life. */
+    void measure() {
+        for (Paces.Due due; (due = context.paces.nextPing(context.now())) != null; ) {
+            KnownPeer peer = context.peers.at(due.to());
+            if (peer == null || !peer.direct()) {
+                continue;
+            }
+            String pingId = contacts.expectPong(peer, due.mark());
+            if (context.natBits == 0 || peer.natBits == 0) {
+                context.send(peer, contacts.connectionPing(pingId), SendClass.CONTROL);
+            } else {
+                ping(peer, pingId, contacts.greetings.counting());
+            }
+        }
+    }
+
+    private void ping(KnownPeer peer, String pingId, Bytes greeting) {
+        SrpBody.Ping body = new PingBuilder(context.selfId)
+                .natType(context.natBits)
+                .pingId(pingId)
+                .uptime(context.uptimeMs())
+                .timestamp(context.epochMs())
+                .build();
+        SrpPacket packet = context.control(SrpType.PING, body)
+                .clusterId(context.setup.clusterId())
+                .usr1(greeting)
+                .usr2(contacts.memberships.need(null))
+                .usr3(context.groupMarks())
+                .usr4(context.mark())
+                .build();
+        context.send(peer, packet, SendClass.CONTROL);
     }
 
     /** Tells the peers that understand it that we stop, so that they neither send to us nor introduce others to us. */

@@ -52,6 +52,7 @@ final class JoinHandler {
     private final Contacts contacts;
     private final Multicast multicast;
     private final Traversal traversal;
+    private final Bootstraps bootstraps;
     private final Introductions introductions;
     private final ExpiringMap<Endpoint, Waiting> waiting;
     private final RateTable<Bytes> rates;
@@ -63,7 +64,9 @@ final class JoinHandler {
     private int neighbours;
     private int unchangedTicks;
 
-    JoinHandler(SrpContext context, Contacts contacts, Multicast multicast, Traversal traversal) {
+    JoinHandler(
+            SrpContext context, Contacts contacts, Multicast multicast, Traversal traversal, Bootstraps bootstraps) {
+        this.bootstraps = bootstraps;
         this.context = context;
         this.contacts = contacts;
         this.multicast = multicast;
@@ -424,6 +427,7 @@ final class JoinHandler {
         if (!context.dialable(to, from)) {
             return;
         }
+        bootstraps.heard(intro.requesterPeerId(), to, intro.natType(), from);
         KnownPeer known = context.peers.get(intro.requesterPeerId());
         if ((known != null && known.direct()) || traversal.attempting(intro.requesterPeerId())) {
             return;

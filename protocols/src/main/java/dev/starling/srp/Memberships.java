@@ -17,7 +17,7 @@ final class Memberships {
     static final int COMPANIONS = 4;
 
     /** In usr2 of PING, JOIN and INTRO, which the reference ignores there: the peer that it is about has few connections. */
-    private static final Bytes FEW = Bytes.utf8("few");
+    static final Bytes FEW = Bytes.utf8("few");
     /** The same: it has enough, but few to members of the group that is named. */
     private static final Bytes FEW_MEMBERS = Bytes.utf8("few members");
 

@@ -26,6 +26,8 @@ final class Multicast {
     private final SrpContext context;
     private final Heartbeats heartbeats;
     private final Feeds feeds;
+    /** Who gets the own large message that is leaving, without having asked. */
+    private List<KnownPeer> unasked = List.of();
 
     Multicast(SrpContext context, Heartbeats heartbeats, Feeds feeds) {
         this.feeds = feeds;
@@ -71,14 +73,26 @@ final class Multicast {
         }
     }
 
-    /** Where an own message goes: also to peers who have not asked, since we may be nobody's feeder. */
+    /**
+     * Where an own message goes: also to peers who have not asked, since we may be nobody's feeder. Those of them who choose feeders are the same for all
+     * fragments of a message: one without its predecessors is not passed on, and each further path takes its share of a slow line.
+     */
     List<KnownPeer> firstTargets(SrpPacket packet) {
         List<KnownPeer> chosen = fed(null);
+        boolean same = packet.index() > 0 && !(chosen.isEmpty() && unasked.isEmpty()) && unasked.stream().allMatch(heartbeats::hears);
+        if (same) {
+            unasked.stream().filter(peer -> !chosen.contains(peer)).forEach(chosen::add);
+        }
+        int asked = chosen.size();
         int enough = context.config.relay().fanout() + 2;
         for (KnownPeer peer : targets(packet, List.of(), List.of())) {
-            if ((!peer.choosesFeeders || peer.indexed || chosen.size() < enough) && !chosen.contains(peer)) {
+            boolean wanted = !peer.choosesFeeders || (!same && (peer.indexed || chosen.size() < enough));
+            if (wanted && !chosen.contains(peer)) {
                 chosen.add(peer);
             }
+        }
+        if (packet.index() >= 0 && !same) {
+            unasked = chosen.stream().skip(asked).filter(peer -> peer.choosesFeeders).toList();
         }
         return chosen;
     }
@@ -100,7 +114,7 @@ final class Multicast {
         }
         SrpPacket onward = packet.with().hops(packet.hops() + 1).build();
         byte[] data = SrpCodec.encode(onward);
-        SendClass priority = packet.type() == SrpType.PUBLISH ? SendClass.PUBLISH : SendClass.CONTROL;
+        SendClass priority = classOf(packet);
         int sent = 0;
         for (KnownPeer peer : targets) {
             if (!context.withinQuota(peer, packet)) {
@@ -118,6 +132,27 @@ final class Multicast {
             context.counters.relayed();
         }
         return sent;
+    }
+
+    private static SendClass classOf(SrpPacket packet) {
+        if (packet.type() != SrpType.PUBLISH) {
+            return SendClass.CONTROL;
+        }
+        return packet.index() < 0 ? SendClass.PUBLISH : SendClass.FRAGMENT;
+    }
+
+    /**
+     * Whether the next own packet has somebody to go to without waiting long. The fastest of those who get all packets sets the speed;
+     * for a slower one they wait in the queue, and in the end it gets them from others.
+     */
+    boolean hasRoom(SendClass as) {
+        List<KnownPeer> steady = fed(null);
+        if (as == SendClass.FRAGMENT) {
+            unasked.stream().filter(heartbeats::hears).forEach(steady::add);
+        }
+        return steady.isEmpty()
+                ? context.peers.anyDirect(peer -> heartbeats.hears(peer) && !context.isBacklogged(peer, as))
+                : steady.stream().anyMatch(peer -> !context.isBacklogged(peer, as));
     }
 
     /** The peers that the next copy of a packet goes to, drawn anew each time. */

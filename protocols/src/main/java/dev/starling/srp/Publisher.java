@@ -1,5 +1,6 @@
 package dev.starling.srp;
 
+import dev.starling.srp.sending.SendClass;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
@@ -28,7 +29,6 @@ final class Publisher {
     /** Packets that wait for a network or for their turn. */
     private static final int OUTBOX_MAX = 8192;
 
-    private static final int QUEUE_LOW = 256;
     private static final long PACE_NS = 4_000_000L;
 
     private final SrpContext context;
@@ -36,7 +36,6 @@ final class Publisher {
     private final Multicast multicast;
     private final PublishHandler publishHandler;
     private final Handovers handovers;
-    private final Heartbeats heartbeats;
     /** Messages of one packet and fragments take turns, so that a word does not wait for a file. */
     private final Deque<Bytes> singles = new ArrayDeque<>(0);
 
@@ -51,14 +50,12 @@ final class Publisher {
             Contacts contacts,
             Multicast multicast,
             PublishHandler publishHandler,
-            Handovers handovers,
-            Heartbeats heartbeats) {
+            Handovers handovers) {
         this.context = context;
         this.contacts = contacts;
         this.multicast = multicast;
         this.publishHandler = publishHandler;
         this.handovers = handovers;
-        this.heartbeats = heartbeats;
     }
 
     /** Own packets that wait for a network or for their turn. */
@@ -197,9 +194,13 @@ final class Publisher {
             return;
         }
         // Where nobody keeps up, as behind a slow line, the rest waits for an answer.
-        boolean heard = context.peers.anyDirect(heartbeats::hears);
-        while (heard && waiting() > 0 && context.queue.waiting() < QUEUE_LOW) {
-            singleWasLast = fragments.isEmpty() || (!singleWasLast && !singles.isEmpty());
+        while (context.queue.waiting() < context.config.limits().sendQueue() / 2) {
+            boolean single = !singles.isEmpty() && multicast.hasRoom(SendClass.PUBLISH);
+            boolean fragment = !fragments.isEmpty() && multicast.hasRoom(SendClass.FRAGMENT);
+            if (!single && !fragment) {
+                break;
+            }
+            singleWasLast = !fragment || (single && !singleWasLast);
             Bytes id = (singleWasLast ? singles : fragments).remove();
             unsent.remove(id);
             SrpPacket packet = context.cache.handover(id, context.now());

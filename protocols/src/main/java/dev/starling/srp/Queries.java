@@ -142,9 +142,7 @@ final class Queries {
                     cached.with()
                             .type(SrpType.QUERY)
                             .usr3(packet.usr3())
-                            .usr4(ANSWER)
-                            .build(),
-                    SendClass.CONTROL);
+                            .usr4(ANSWER).build(), SendClass.STREAM);
             return;
         }
         if (wanted == null) {

@@ -1,5 +1,6 @@
 package dev.starling.srp;
 
+import dev.starling.srp.sending.Paces;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -37,6 +38,7 @@ final class SrpContext {
     static final long HOPS_MAX = 16;
 
     private static final int SALT_BYTES = 8;
+    private static final int BACKLOG = 64;
 
     final SrpMachine.Setup setup;
     final SrpConfig config;
@@ -45,6 +47,7 @@ final class SrpContext {
     final PeerTable peers;
     final PacketCache<SrpPacket> cache;
     final SeenPackets seenPackets;
+    final Paces paces;
     final SendQueue queue;
     final AddressBudget budget;
     final ReceiveRates rates;
@@ -82,7 +85,8 @@ final class SrpContext {
         peers = new PeerTable(limits.peers());
         cache = cache(limits);
         seenPackets = new SeenPackets(limits.gateEntries());
-        queue = queue(limits);
+        paces = new Paces(this::roundTripNs, limits.peers());
+        queue = new SendQueue(queueLimits(limits), paces);
         budget = budget(this.config);
         rates = rates(limits);
         referenceQuota = new ReferenceQuota(limits.peers());
@@ -99,9 +103,14 @@ final class SrpContext {
                         (long) limits.fragments() * SrpPacket.DATAGRAM_MAX));
     }
 
-    static SendQueue queue(SrpConfig.Limits limits) {
-        return new SendQueue(new SendQueue.Limits(
-                limits.sendQueue(), limits.sendPerSecond(), limits.sendPerSecondPerPeer(), limits.openers()));
+    static SendQueue.Limits queueLimits(SrpConfig.Limits limits) {
+        return new SendQueue.Limits(
+                limits.sendQueue(), limits.sendPerSecond(), limits.sendPerSecondPerPeer(), limits.openers());
+    }
+
+    private long roundTripNs(Endpoint to) {
+        KnownPeer peer = peers.at(to);
+        return peer == null ? 0 : peer.roundTripNs;
     }
 
     static ReceiveRates rates(SrpConfig.Limits limits) {
@@ -185,6 +194,18 @@ final class SrpContext {
         seenPackets.expire(now());
         rates.expire(now());
         queue.expire(now());
+    }
+
+    /** Whether more messages of this class wait for a peer than keep its path busy: the rest is better kept in the cache. */
+    boolean isBacklogged(KnownPeer peer, SendClass as) {
+        return queue.waiting(peer.endpoint, as) >= BACKLOG;
+    }
+
+    /** A peer is no longer connected: what waits for it is dropped, and counted. */
+    void abandon(KnownPeer peer) {
+        for (int left = queue.abandon(peer.endpoint); left > 0; left--) {
+            reject(SrpRejection.UNKNOWN_PEER);
+        }
     }
 
     /** The message that a packet follows, by the id under which it was delivered here. */

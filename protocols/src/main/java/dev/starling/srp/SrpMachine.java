@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -97,10 +96,10 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         Heartbeats heartbeats = contacts.heartbeats;
         multicast = new Multicast(context, heartbeats, feeds);
         traversal = new Traversal(context, contacts);
-        joinHandler = new JoinHandler(context, contacts, multicast, traversal);
+        joinHandler = new JoinHandler(context, contacts, multicast, traversal, bootstraps);
         publishHandler = new PublishHandler(context, multicast, openings, new IntakeEvents());
         handovers = new Handovers(context, heartbeats);
-        publisher = new Publisher(context, contacts, multicast, publishHandler, handovers, heartbeats);
+        publisher = new Publisher(context, contacts, multicast, publishHandler, handovers);
         holders = new Holders(context, contacts, publisher);
         comparisons = new Comparisons(context, contacts, publisher, handovers, holders::compared);
         holders.syncing(comparisons);
@@ -114,6 +113,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final class LinkEvents implements Contacts.Listener {
         @Override
         public void connected(KnownPeer peer) {
+            if (!peer.indexed) {
+                bootstraps.heard(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
+            }
             traversal.connected(peer);
             joinHandler.connected(peer);
             reflection.candidateHeard();
@@ -139,6 +141,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void refused(Bytes peerId) {
             traversal.refused(peerId);
+        }
+
+        @Override
+        public void found(Bytes peerId, Endpoint at, boolean sameCache) {
+            bootstraps.scouts.answered(peerId, at, sameCache);
         }
 
         @Override
@@ -170,6 +177,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                 case DatagramInput.Command<SrpCommand>(SrpCommand command) -> command(command);
             }
             context.drain();
+            contacts.heartbeats.measure();
         } finally {
             context.leave();
         }
@@ -226,11 +234,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private void restore(SrpState state) {
         joinHandler.restoreClock(state.clock());
         publishHandler.restore(state.packets());
-        for (SrpState.KnownPeer peer : state.peers()) {
-            if (!peer.peerId().equals(context.selfId)) {
-                bootstraps.remembered(peer);
-            }
-        }
+        bootstraps.restore(state.peers());
     }
 
     private void join(ClusterKeys keys) {
@@ -322,6 +326,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         lastHeardNs = context.now();
         lull.heard(lastHeardNs);
         if (sender != null && sender.direct()) {
+            sender.received++;
             contacts.alive(sender, context.now());
         }
         dispatch(socket, from, sender, packet);
@@ -450,6 +455,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         bootstraps.tick();
         if (contacts.heartbeats.tick()) {
             joinHandler.expire();
+            bootstraps.scouts.tick();
             feeds.choose();
         }
         feeds.tick();
@@ -520,22 +526,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Ids of connected peers that are in any group of this secret, whatever its cluster, sorted. */
     public List<Bytes> members(Bytes subclusterId) {
-        return ids(peer -> peer.isIn(subclusterId));
+        return context.peers.ids(peer -> peer.isIn(subclusterId));
     }
 
     /** Ids of connected peers that are in a group, sorted; a peer that has left is gone with its next heartbeat. */
     public List<Bytes> members(Bytes clusterId, Bytes subclusterId) {
         GroupId group = new GroupId(clusterId, subclusterId);
-        return ids(peer -> peer.isIn(group));
-    }
-
-    private List<Bytes> ids(Predicate<KnownPeer> wanted) {
-        List<Bytes> ids = new ArrayList<>();
-        for (KnownPeer peer : context.peers.where(peer -> peer.connected() && wanted.test(peer))) {
-            ids.add(peer.id);
-        }
-        ids.sort(Comparator.naturalOrder());
-        return ids;
+        return context.peers.ids(peer -> peer.isIn(group));
     }
 
     /**
@@ -571,11 +568,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** What a later life needs, without the packets. */
     public SrpState state() {
-        List<SrpState.KnownPeer> known = new ArrayList<>();
-        for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
-            known.add(new SrpState.KnownPeer(peer.id, peer.endpoint, peer.natBits, peer.indexed));
-        }
-        return new SrpState(known, List.of(), joinHandler.clock());
+        return new SrpState(bootstraps.known(), List.of(), joinHandler.clock());
     }
 
     /** The own NAT type's bits and public endpoint are known. */

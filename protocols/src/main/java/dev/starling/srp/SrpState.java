@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * What a peer takes along from one life to the next (docs/protocol/srp.md §14).
  *
- * @param peers peers known before, taken as untried
+ * @param peers peers known before; those with a NAT type are asked at once, the others when more are needed
  * @param packets cached packets; verified again when restored
  * @param clock the counter of joins
  */

@@ -6,7 +6,7 @@
  *   datagram ─► SrpCodec ─► SrpMachine ─┬─ PING, PONG ─► Contacts         who is there: proofs of address
  *                (rates)                │                  Heartbeats       whether they still are
  *                                       │                  Greetings        ids proven by keys, tokens for notes
- *                                       │                  Bootstraps       peers that the user named
+ *                                       │                  Bootstraps       peers that were named, or are remembered
  *                                       │                  Reflection       what our NAT does
  *                                       │                  Memberships      which peer is in which group
  *                                       ├─ JOIN, INTRO ► JoinHandler      our announcements, and those of others
@@ -34,9 +34,9 @@
  *   srp ─┬─► srp.body      the JSON of control packets
  *        ├─► srp.cache ─► srp.summary    what is kept, and hashes of it
  *        ├─► srp.group     ids, marks, encryption and signatures
- *        ├─► srp.peers     who is known, and who feeds whom
+ *        ├─► srp.peers     who is known, who feeds whom, and whom else to ask
  *        ├─► srp.sketch    differences of caches, and the notes that tell them
- *        ├─► srp.sending   what may leave, and in which order
+ *        ├─► srp.sending   what may leave, in which order, and how fast
  *        └─► nat           what NATs do, for any protocol
  * </pre>
  */

@@ -12,6 +12,7 @@ import dev.starling.core.Span;
 import dev.starling.identity.Identity;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.srp.peers.AddressBook;
 import dev.starling.srp.sending.SendQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -139,8 +140,9 @@ final class FuzzedPeer implements Env<DatagramOutput<SrpEvent>> {
         // Dropped by the send queue after it was counted, at most.
         assertThat(bytesOut).isLessThanOrEqualTo(counters.get("bytes.out"));
         assertThat(cached).as("packets told to be stored and not removed").hasSize(machine.cachePackets());
+        assertThat(machine.linkCount()).isLessThanOrEqualTo(config.limits().peers());
         assertThat(machine.state().peers())
-                .hasSizeLessThanOrEqualTo(config.limits().peers());
+                .hasSizeLessThanOrEqualTo(config.limits().peers() + AddressBook.TRIED);
     }
 
     @Override

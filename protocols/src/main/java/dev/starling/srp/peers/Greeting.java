@@ -1,5 +1,6 @@
 package dev.starling.srp.peers;
 
+import java.util.OptionalLong;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Ed25519;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What Starling peers tell each other in usr1 of PING and PONG, which others ignore (docs/protocol/srp.md §17).
  *
- * @param flags {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}
+ * @param flags {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT}
  * @param token in a PONG: what notes to its sender begin with; else 0
  * @param seen in a PONG with a proof: the IPv4 address that the PING came from; else 0
  * @param own the same: the sender's public address, 0 while it does not know it
@@ -25,6 +26,9 @@ public record Greeting(int flags, long token, int seen, int own) {
 
     /** In a PING: the PONG is to prove its sender's id. */
     public static final int PROVE = 4;
+
+    /** In a PING: the PONG is to tell how many datagrams have come from the asker, unless it is to prove. */
+    public static final int COUNT = 8;
 
     private static final byte VERSION = 2;
     private static final int PING_BYTES = 2;
@@ -57,6 +61,18 @@ public record Greeting(int flags, long token, int seen, int own) {
                 .putInt(seen)
                 .putInt(own)
                 .array());
+    }
+
+    /** The same with the count that the PING has asked for. */
+    public Bytes encode(int count) {
+        return Bytes.concat(encode(), Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(count).array()));
+    }
+
+    /** The count in a PONG's field; empty where it has none. */
+    public static OptionalLong countOf(Bytes field) {
+        return field.length() < PONG_BYTES + Integer.BYTES || field.at(0) != VERSION
+                ? OptionalLong.empty()
+                : OptionalLong.of(Integer.toUnsignedLong(ByteBuffer.wrap(field.shared()).getInt(PONG_BYTES)));
     }
 
     public boolean has(int flag) {

@@ -309,6 +309,14 @@ public final class PeerTable {
         return found;
     }
 
+    /** The ids of the connected peers that fit, sorted. */
+    public List<Bytes> ids(Predicate<KnownPeer> wanted) {
+        List<Bytes> ids = new ArrayList<>();
+        where(peer -> peer.connected() && wanted.test(peer)).forEach(peer -> ids.add(peer.id));
+        Collections.sort(ids);
+        return ids;
+    }
+
     public int count(Predicate<KnownPeer> wanted) {
         int count = 0;
         for (KnownPeer peer : byId.values()) {

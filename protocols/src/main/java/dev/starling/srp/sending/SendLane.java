@@ -21,15 +21,18 @@ final class SendLane {
 
         int waiting;
 
+        /** While it is blocked: whether that is by the pace of its path, which control packets do not keep to. */
+        boolean byPace;
+
         Destination(Endpoint key, long order) {
             super(0, order);
             this.key = key;
         }
 
-        /** Whether datagrams of this class wait. */
-        boolean waits(int index) {
+        /** How many datagrams of this class wait. */
+        int waiting(int index) {
             Flow flow = flows[index];
-            return flow != null && !flow.items.isEmpty();
+            return flow == null ? 0 : flow.items.size();
         }
 
         /** Whether it has had its rate and waits in the queue's heap. */
@@ -120,7 +123,7 @@ final class SendLane {
         flow.items.add(item);
         waiting++;
         destination.waiting++;
-        if (!destination.blocked()) {
+        if (!destination.blocked() || (destination.byPace && !of.isPaced())) {
             turns.add(flow);
         }
     }
@@ -174,7 +177,7 @@ final class SendLane {
     /** The destination has had its rate: no turns until it is resumed. */
     void suspend(Destination destination) {
         Flow flow = destination.flows[index];
-        if (flow != null) {
+        if (flow != null && (of.isPaced() || !destination.byPace)) {
             turns.remove(flow);
         }
     }

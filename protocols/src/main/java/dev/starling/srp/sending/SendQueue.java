@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams on their way out: paced in all and for each destination, by class, in turn among the destinations of a
- * class, from a bounded queue (docs/protocol/srp.md §11 and §16).
+ * Datagrams on their way out: paced in all, for each destination and by what its path takes, by class, in turn among the destinations of a
+ * class, from a bounded queue (docs/protocol/srp.md §11 and §20).
  *
  * <p>A higher class goes first, except that a class that is passed over {@value #PASSED_OVER_MAX} times has one datagram
  * in between: nothing starves. When the queue is full, or one destination's part of it, the oldest datagram of the
@@ -68,6 +68,7 @@ public final class SendQueue {
     private final TokenBucket total;
     private final TokenBucket openers;
     private final RateTable<Endpoint> rates;
+    private final @Nullable Paces paces;
     private final SendLane[] lanes = new SendLane[SendClass.COUNT];
     private final long[] dropped = new long[SendClass.COUNT];
     // Looked up, never iterated.
@@ -78,7 +79,13 @@ public final class SendQueue {
     private int waiting;
     private long order;
 
+    /** One that keeps to its limits alone, whatever the paths take. */
     public SendQueue(Limits limits) {
+        this(limits, null);
+    }
+
+    public SendQueue(Limits limits, @Nullable Paces paces) {
+        this.paces = paces;
         max = limits.waiting();
         destinationMax = Math.max(1, max / DESTINATION_SHARE);
         total = TokenBucket.perSecond(limits.perSecond(), BURST);
@@ -98,12 +105,16 @@ public final class SendQueue {
      */
     @Nullable
     public Loss send(Endpoint to, int socket, byte[] data, SendClass as, long nowNs, Sink sink) {
-        if (as != SendClass.OPENER && nothingBefore(to, nowNs) && total.has(1, nowNs) && rates.take(to, 1, nowNs)) {
+        if (as != SendClass.OPENER && nothingBefore(to, nowNs) && total.has(1, nowNs) && takeTurn(to, as, nowNs)) {
             total.take(1, nowNs);
             sink.send(socket, to, data);
             return null;
         }
         return enqueue(to, socket, data, as);
+    }
+
+    private boolean takeTurn(Endpoint to, SendClass as, long nowNs) {
+        return (paces == null || (rates.has(to, 1, nowNs) && paces.take(to, as, nowNs))) && rates.take(to, 1, nowNs);
     }
 
     private boolean nothingBefore(Endpoint to, long nowNs) {
@@ -149,7 +160,7 @@ public final class SendQueue {
     /** The lowest class of which something waits, for one destination or for any. */
     private SendClass lowest(@Nullable Destination within) {
         for (int i = SendClass.COUNT - 1; i >= 0; i--) {
-            if (within == null ? lanes[i].waiting() > 0 : within.waits(i)) {
+            if (within == null ? lanes[i].waiting() > 0 : within.waiting(i) > 0) {
                 return SendClass.of(i);
             }
         }
@@ -186,7 +197,7 @@ public final class SendQueue {
                 return;
             }
             Destination destination = lane.first();
-            if (rates.take(destination.key, 1, nowNs)) {
+            if (takeTurn(destination.key, lane.of(), nowNs)) {
                 total.take(1, nowNs);
                 if (lane.of() == SendClass.OPENER) {
                     openers.take(1, nowNs);
@@ -196,7 +207,7 @@ public final class SendQueue {
                 countPassedOver(lane);
                 sink.send(item.socket, item.to, item.data);
             } else {
-                suspend(destination);
+                suspend(destination, nowNs);
             }
         }
     }
@@ -227,11 +238,43 @@ public final class SendQueue {
         }
     }
 
-    private void suspend(Destination destination) {
+    private void suspend(Destination destination, long nowNs) {
+        if (destination.blocked()) {
+            blocked.remove(destination);
+        }
+        destination.byPace = rates.has(destination.key, 1, nowNs);
         for (SendLane lane : lanes) {
             lane.suspend(destination);
         }
-        blocked.add(destination, rates.nextNs(destination.key, 1));
+        blocked.add(destination, paces != null && destination.byPace ? paces.nextNs(destination.key) : rates.nextNs(destination.key, 1));
+    }
+
+    /** A ping that measures a path has been answered; see {@link Pace#answered}. */
+    public void answered(Endpoint from, Pace.Mark mark, long count, long nowNs) {
+        mark.of().answered(mark, count, nowNs);
+        Destination destination = destinations.get(from);
+        if (destination != null && destination.blocked() && destination.byPace) {
+            blocked.move(destination, nowNs);
+        }
+    }
+
+    /** Nobody is at this endpoint any more: drops the messages that wait for it, and returns how many they were. */
+    public int abandon(Endpoint to) {
+        if (paces != null) {
+            paces.forget(to);
+        }
+        Destination destination = destinations.get(to);
+        if (destination == null) {
+            return 0;
+        }
+        int count = 0;
+        for (SendLane lane : lanes) {
+            while (lane.of().isPaced() && destination.waiting(lane.of().ordinal()) > 0) {
+                gone(lane.dropOldest(destination));
+                count++;
+            }
+        }
+        return count;
     }
 
     private void resume(long nowNs) {
@@ -274,6 +317,16 @@ public final class SendQueue {
         return lanes[of.ordinal()].waiting();
     }
 
+    /** Datagrams that wait for one endpoint, of this class and those that go before it. */
+    public int waiting(Endpoint to, SendClass upTo) {
+        Destination destination = destinations.get(to);
+        int count = 0;
+        for (int i = 0; destination != null && i <= upTo.ordinal(); i++) {
+            count += destination.waiting(i);
+        }
+        return count;
+    }
+
     /** Datagrams of one class dropped so far because the queue was full. */
     long dropped(SendClass of) {
         return dropped[of.ordinal()];
@@ -282,6 +335,9 @@ public final class SendQueue {
     /** Gives back the memory of endpoints that nothing has gone to lately. */
     public void expire(long nowNs) {
         rates.expire(nowNs);
+        if (paces != null) {
+            paces.expire(nowNs);
+        }
     }
 
     /** Forgets all that waits. */

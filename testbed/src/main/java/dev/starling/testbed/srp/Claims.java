@@ -269,7 +269,7 @@ public final class Claims {
 
     private void large() {
         int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
-        List<LargeMessage.Result> all = series("1 MiB", runs, seed -> LargeMessage.run(50, seed));
+        List<LargeMessage.Result> all = series("1 MiB", runs, seed -> LargeMessage.run(50, /* slow= */ false, seed));
         String at = "1 MiB to 50 subscribers: ";
         tell(
                 "large-reached",
@@ -310,6 +310,38 @@ public final class Claims {
                 mean(all, LargeMessage.Result::asked),
                 "",
                 NONE,
+                runs);
+        slowLines(runs);
+    }
+
+    private void slowLines(int runs) {
+        List<LargeMessage.Result> all =
+                series("1 MiB, slow lines", runs, seed -> LargeMessage.run(50, /* slow= */ true, seed));
+        String at = "the same, 8 Mbit/s from each: ";
+        tell(
+                "slow-reached",
+                at + "have it",
+                OURS,
+                100 * mean(all, LargeMessage.Result::reached),
+                "%",
+                atLeast(100),
+                runs);
+        tell("slow-last", at + "until the last one does", OURS, mean(all, LargeMessage.Result::lastS), "s", NONE, runs);
+        tell(
+                "slow-word",
+                at + "a word meanwhile, to the last",
+                OURS,
+                mean(all, LargeMessage.Result::wordLastS),
+                "s",
+                atMost(1),
+                runs);
+        tell(
+                "slow-overflow",
+                at + "dropped by full queues",
+                OURS,
+                100 * mean(all, LargeMessage.Result::overflow),
+                "%",
+                atMost(5),
                 runs);
     }
 

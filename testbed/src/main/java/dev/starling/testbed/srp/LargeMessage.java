@@ -1,15 +1,22 @@
 package dev.starling.testbed.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.sim.Drop;
 import dev.starling.srp.SrpConfig;
 import dev.starling.srp.SrpEvent;
 import java.time.Duration;
 import java.util.List;
 
-/** A mebibyte to a group, and a word right behind it from the same peer. */
+/** A mebibyte to a group, and a word behind it from the same peer. */
 final class LargeMessage {
     private static final int BYTES = 1 << 20;
     private static final int WAIT_S = 15;
+    private static final int SLOW_WAIT_S = 60;
+    private static final long SLOW_BITS = 8_000_000;
+    private static final int SLOW_QUEUE_BYTES = 262_144;
+
+    /** On slow lines the word is said when the queues have had their time to fill. */
+    private static final int SLOW_WORD_S = 4;
 
     /**
      * @param reached the share of the subscribers that got the large message
@@ -18,26 +25,40 @@ final class LargeMessage {
      * @param wordFirst the share of the subscribers that had the word before
      * @param copies PUBLISH datagrams, a packet and peer
      * @param asked how many packets a peer has asked for by their ids
+     * @param overflow the share of all datagrams that full queues on the way have dropped
      */
-    record Result(double reached, double lastS, double wordLastS, double wordFirst, double copies, double asked) {}
+    record Result(
+            double reached,
+            double lastS,
+            double wordLastS,
+            double wordFirst,
+            double copies,
+            double asked,
+            double overflow) {}
 
     private LargeMessage() {}
 
-    static Result run(int subscribers, long seed) {
+    /** @param slow whether every home sends 8 Mbit/s, behind a queue of 256 kB */
+    static Result run(int subscribers, boolean slow, long seed) {
         Town town = new Town(seed, SrpConfig.DEFAULT);
         for (int i = 0; i <= subscribers; i++) {
             town.add(Town.SUBSCRIBERS);
             town.simulator.run(Duration.ofMillis(100));
         }
         town.run(WAIT_S);
+        if (slow) {
+            town.simulator.links(town.simulator.links().bandwidth(SLOW_BITS, SLOW_QUEUE_BYTES));
+        }
+        long before = town.simulator.sent();
         Resident publisher = town.any(town.residents);
         int[] packets = new int[1];
         publisher.watcher = event -> packets[0] += event instanceof SrpEvent.Stored ? 1 : 0;
         byte[] content = new byte[BYTES];
         town.random.nextBytes(content);
         Spread.Sent large = new Spread.Sent(publisher.publish(Bytes.wrap(content), 0), publisher, town.nowNs());
+        town.run(slow ? SLOW_WORD_S : 0);
         Spread.Sent word = Spread.Sent.by(town, publisher);
-        town.run(WAIT_S);
+        town.run(slow ? SLOW_WAIT_S : WAIT_S);
         List<Double> larges = large.delaysS(town.residents, town.nowNs());
         List<Double> words = word.delaysS(town.residents, town.nowNs());
         int wordFirst = 0;
@@ -53,7 +74,8 @@ final class LargeMessage {
                 words.stream().mapToDouble(delay -> delay).max().orElse(0),
                 wordFirst / (double) subscribers,
                 mean(town, "in.publish") / packets[0],
-                mean(town, "in.query") / 2);
+                mean(town, "in.query") / 2,
+                town.simulator.drops(Drop.QUEUE) / (double) (town.simulator.sent() - before));
     }
 
     private static double mean(Town town, String counter) {
