@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What ends first stands first: a binary heap that knows the place of each of its elements, so that one that goes early
- * is removed in logarithmic time and leaves nothing behind.
+ * is removed in logarithmic time and leaves nothing behind. Most tables give all their entries the same life, so elements that come in the order of their ends stand in a
+ * line beside it, where nothing costs more than a few steps.
  *
  * @param <T> the elements; each is in at most one heap
  */
@@ -15,32 +16,71 @@ public final class ExpiryHeap<T extends Expiring> {
 
     private final ArrayList<T> heap = new ArrayList<>(0);
     private int most;
+    private @Nullable Expiring front;
+    private @Nullable Expiring back;
+    private int inLine;
 
     /** An empty one. */
     public ExpiryHeap() {}
 
     public int size() {
-        return heap.size();
+        return heap.size() + inLine;
     }
 
     /** The element that ends first; null when there is none. */
     @Nullable
+    @SuppressWarnings("unchecked") // only elements get into the line
     public T first() {
-        return heap.isEmpty() ? null : heap.getFirst();
+        T top = heap.isEmpty() ? null : heap.getFirst();
+        return top == null || (front != null && before(front, top)) ? (T) front : top;
     }
 
     /** When the first element ends, or {@link Env#NEVER}. */
     public long nextNs() {
-        return heap.isEmpty() ? Env.NEVER : heap.getFirst().expiresNs;
+        T first = first();
+        return first == null ? Env.NEVER : first.expiresNs;
     }
 
     public void add(T element) {
         if (element.place >= 0) {
             throw new IllegalStateException("already in a heap");
         }
+        if (back == null || !before(element, back)) {
+            enterLine(element);
+            return;
+        }
         heap.add(element);
         most = Math.max(most, heap.size());
         up(element, heap.size() - 1);
+    }
+
+    private void enterLine(T element) {
+        element.place = Expiring.IN_LINE;
+        element.earlier = back;
+        if (back == null) {
+            front = element;
+        } else {
+            back.later = element;
+        }
+        back = element;
+        inLine++;
+    }
+
+    private void leaveLine(Expiring element) {
+        if (element.earlier == null) {
+            front = element.later;
+        } else {
+            element.earlier.later = element.later;
+        }
+        if (element.later == null) {
+            back = element.earlier;
+        } else {
+            element.later.earlier = element.earlier;
+        }
+        element.earlier = null;
+        element.later = null;
+        element.place = -1;
+        inLine--;
     }
 
     /** Adds an element that is to end at another moment than before. */
@@ -52,6 +92,10 @@ public final class ExpiryHeap<T extends Expiring> {
     /** Takes out an element that is in this heap. */
     public void remove(T element) {
         int place = element.place;
+        if (place == Expiring.IN_LINE) {
+            leaveLine(element);
+            return;
+        }
         T last = heap.removeLast();
         element.place = -1;
         if (place < heap.size()) {
@@ -61,8 +105,8 @@ public final class ExpiryHeap<T extends Expiring> {
 
     /** Gives an element of this heap another moment. */
     public void move(T element, long expiresNs) {
-        element.expiresNs = expiresNs;
-        settle(element, element.place);
+        remove(element);
+        add(element, expiresNs);
     }
 
     public void clear() {
@@ -70,6 +114,9 @@ public final class ExpiryHeap<T extends Expiring> {
             element.place = -1;
         }
         heap.clear();
+        while (front != null) {
+            leaveLine(front);
+        }
     }
 
     /** Gives back the room of what has left. */

@@ -85,7 +85,8 @@ public interface Cluster {
      * Sends to one known peer, directly or by its proxy; unreliable.
      *
      * @param peerId 32 bytes
-     * @return resolves to false at once when the peer is not known, to true when the packets have left
+     * @return resolves to true when the packets have left, which takes as long as the path does; to false when the peer is not known or goes
+     *     meanwhile, or 2 MB wait for it already
      */
     Pending<Boolean> stream(Bytes peerId, String event, byte[] message);
 

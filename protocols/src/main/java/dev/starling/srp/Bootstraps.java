@@ -7,6 +7,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.srp.peers.AddressBook;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.Scouts;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,16 +76,25 @@ final class Bootstraps {
         }
     }
 
-    /** What a later life begins with: the peers that are connected, and before them the other tried addresses, without a NAT type. */
+    /** A peer has connected, whoever began it. */
+    void connected(KnownPeer peer) {
+        if (!peer.indexed) {
+            heard(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
+        }
+    }
+
+    /** What a later life begins with: the peers that are connected, and the tried addresses, without a NAT type. One that is both is there twice. */
     List<SrpState.KnownPeer> known() {
-        Map<Endpoint, SrpState.KnownPeer> known = new LinkedHashMap<>();
-        for (AddressBook.Address each : book.tried()) {
-            known.put(each.at(), new SrpState.KnownPeer(each.id(), each.at(), 0, /* indexed= */ false));
-        }
+        List<SrpState.KnownPeer> known = new ArrayList<>();
         for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
-            known.put(peer.endpoint, new SrpState.KnownPeer(peer.id, peer.endpoint, peer.natBits, peer.indexed));
+            // One that has not told its type must not pass for tried: the hardest stands for it.
+            int natBits = peer.natBits == 0 ? NatType.ENDPOINT_RESTRICTED.bits() : peer.natBits;
+            known.add(new SrpState.KnownPeer(peer.id, peer.endpoint, natBits, peer.indexed));
         }
-        return List.copyOf(known.values());
+        for (AddressBook.Address each : book.tried()) {
+            known.add(new SrpState.KnownPeer(each.id(), each.at(), 0, /* indexed= */ false));
+        }
+        return known;
     }
 
     /**
@@ -96,12 +106,13 @@ final class Bootstraps {
             if (peer.peerId().equals(context.selfId) || peer.endpoint().equals(context.mainLocal)) {
                 continue;
             }
-            boolean onlyTried = seeks() && !peer.indexed() && peer.natBits() == 0;
-            if (onlyTried || (seeks() && !peer.indexed() && peer.natBits() == NatType.UNRESTRICTED.bits())) {
+            if (seeks() && !peer.indexed() && peer.natBits() == 0) {
                 book.answered(new AddressBook.Address(peer.peerId(), peer.endpoint()));
+                continue;
             }
-            if (!onlyTried) {
-                remember(peer);
+            remember(peer);
+            if (!peer.indexed()) {
+                heard(peer.peerId(), peer.endpoint(), peer.natBits(), peer.endpoint());
             }
         }
     }

@@ -218,6 +218,7 @@ final class Comparisons {
                 && peer.direct()
                 && (patience == 1 || !peer.takesNotes())
                 && notLately(peer)
+                && !goesOn(peer)
                 && !hash.equals(context.cache.hash())) {
             begin(peer);
         }

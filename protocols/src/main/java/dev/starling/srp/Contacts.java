@@ -277,7 +277,7 @@ final class Contacts {
                 .uptime(context.uptimeMs())
                 .reflectionId(ping.reflectionId())
                 .pingId(ping.pingId())
-                .cacheSummaryHash(context.cache.hash());
+                .cacheSummaryHash(Greetings.measures(packet) ? null : context.cache.hash());
         if (rejected) {
             body.rejected(true);
         }
@@ -446,7 +446,7 @@ final class Contacts {
         peer.provenNs = context.now();
         peer.proxyId = null;
         if (ping.mark() == null) {
-            peer.tookNs(context.now() - ping.atNs());
+            peer.roundTripNs = context.now() - ping.atNs();
         }
         greetings.told(peer, packet, proof);
         heard(peer, packet);
@@ -463,7 +463,9 @@ final class Contacts {
                 heartbeats.ask(peer);
             }
         }
-        tellHash(peer, pong);
+        if (ping.mark() == null) {
+            tellHash(peer, pong);
+        }
     }
 
     /**
@@ -533,9 +535,7 @@ final class Contacts {
         peer.unanswered = 0;
         greetings.gone(peer);
         boolean connected = peer.connected();
-        if (peer.direct() && context.peers.at(peer.endpoint) == peer) {
-            context.abandon(peer);
-        }
+
         if (peer.indexed) {
             context.peers.state(peer, KnownPeer.State.KNOWN);
         } else {

@@ -67,6 +67,12 @@ final class Greetings {
         return Greeting.ofPing(flags() | Greeting.COUNT);
     }
 
+    /** Whether a ping is such a one. They come while packets do, and the hash of a cache that has just changed takes long: their pongs have none. */
+    static boolean measures(SrpPacket ping) {
+        Greeting greeting = Greeting.decode(ping.usr1());
+        return greeting != null && greeting.has(Greeting.COUNT);
+    }
+
     /** What notes from this endpoint have to begin with: who forges it as a source never learns that. */
     long tokenFor(Endpoint from) {
         byte[] port = {(byte) (from.port() >> 8), (byte) from.port()};

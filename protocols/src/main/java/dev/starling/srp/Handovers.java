@@ -93,7 +93,9 @@ final class Handovers {
                 return any;
             }
             any = true;
-            if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>()).put(context.cache.age(id), new Planned(id, context.now())) == null) {
+            if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>())
+                            .put(context.cache.age(id), new Planned(id, context.now()))
+                    == null) {
                 count++;
                 nextNs = Math.min(nextNs, context.now() + GATHER_NS);
             }
@@ -131,7 +133,10 @@ final class Handovers {
         }
         offered.expire(context.now());
         Set<Bytes> passedOver = new HashSet<>();
-        while (waiting.size() > passedOver.size() && context.queue.waiting() < context.config.limits().sendQueue() / 2) {
+        while (waiting.size() > passedOver.size()
+                && !context.isSendingAllItMay()
+                && context.queue.waiting(SendClass.SYNC)
+                        < context.config.limits().sendQueue() / 2) {
             Map.Entry<Bytes, SortedMap<Long, Planned>> turn = waiting.pollFirstEntry();
             KnownPeer peer = context.peers.get(turn.getKey());
             SortedMap<Long, Planned> packets = turn.getValue();
@@ -160,7 +165,8 @@ final class Handovers {
         long now = context.now();
         return peer.choosesFeeders
                 && now - planned.atNs() > FRESH_NS
-                && context.cache.spreadingForNs(planned.packetId(), now) < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
+                && context.cache.spreadingForNs(planned.packetId(), now)
+                        < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
     }
 
     private void send(KnownPeer peer, Bytes packetId) {

@@ -1,13 +1,14 @@
 package dev.starling.srp;
 
-import dev.starling.srp.sending.Paces;
 import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupMarks;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.Moves;
+import dev.starling.srp.sending.Paces;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
 
@@ -82,7 +83,9 @@ final class Heartbeats {
     }
 
     private void beat(KnownPeer peer, long now) {
+        Endpoint before = peer.endpoint;
         if (moves.isDone(peer, now)) {
+            abandon(before);
             contacts.alive(peer, peer.provenNs);
             context.emit(
                     new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
@@ -91,6 +94,7 @@ final class Heartbeats {
         long expiry = context.config.timers().peerExpiry();
         if (missed >= GONE_AFTER || !peer.heardSince(now - expiry) || now - peer.provenNs >= expiry) {
             contacts.drop(peer);
+            abandon(peer.endpoint);
             return;
         }
         // Where the other side has lost the answer that proved us, it learns of the connection by our first heartbeats.
@@ -103,6 +107,14 @@ final class Heartbeats {
         boolean unproven = now - peer.provenNs >= expiry / (calm ? 2 : 4);
         if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
             ask(peer);
+        }
+    }
+
+    /** Unless another peer has come to be there. */
+    private void abandon(Endpoint at) {
+        KnownPeer there = context.peers.at(at);
+        if (there == null || !there.direct()) {
+            context.abandon(at);
         }
     }
 

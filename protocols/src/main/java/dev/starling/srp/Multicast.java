@@ -79,7 +79,9 @@ final class Multicast {
      */
     List<KnownPeer> firstTargets(SrpPacket packet) {
         List<KnownPeer> chosen = fed(null);
-        boolean same = packet.index() > 0 && !(chosen.isEmpty() && unasked.isEmpty()) && unasked.stream().allMatch(heartbeats::hears);
+        boolean same = packet.index() > 0
+                && !(chosen.isEmpty() && unasked.isEmpty())
+                && unasked.stream().allMatch(heartbeats::hears);
         if (same) {
             unasked.stream().filter(peer -> !chosen.contains(peer)).forEach(chosen::add);
         }
@@ -92,7 +94,10 @@ final class Multicast {
             }
         }
         if (packet.index() >= 0 && !same) {
-            unasked = chosen.stream().skip(asked).filter(peer -> peer.choosesFeeders).toList();
+            unasked = chosen.stream()
+                    .skip(asked)
+                    .filter(peer -> peer.choosesFeeders)
+                    .toList();
         }
         return chosen;
     }
@@ -150,9 +155,14 @@ final class Multicast {
         if (as == SendClass.FRAGMENT) {
             unasked.stream().filter(heartbeats::hears).forEach(steady::add);
         }
-        return steady.isEmpty()
-                ? context.peers.anyDirect(peer -> heartbeats.hears(peer) && !context.isBacklogged(peer, as))
-                : steady.stream().anyMatch(peer -> !context.isBacklogged(peer, as));
+        return steady.stream().anyMatch(peer -> !context.isBacklogged(peer, as))
+                || context.peers.anyDirect(peer -> (steady.isEmpty() || isDrawnAnew(peer, as))
+                        && heartbeats.hears(peer)
+                        && !context.isBacklogged(peer, as));
+    }
+
+    private static boolean isDrawnAnew(KnownPeer peer, SendClass as) {
+        return !peer.choosesFeeders || (peer.indexed && as == SendClass.PUBLISH);
     }
 
     /** The peers that the next copy of a packet goes to, drawn anew each time. */

@@ -1,6 +1,5 @@
 package dev.starling.srp;
 
-import dev.starling.srp.sending.SendClass;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
@@ -9,6 +8,7 @@ import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.StrictSeal;
 import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.sending.SendClass;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -194,24 +194,34 @@ final class Publisher {
             return;
         }
         // Where nobody keeps up, as behind a slow line, the rest waits for an answer.
-        while (context.queue.waiting() < context.config.limits().sendQueue() / 2) {
+        while (!context.isSendingAllItMay()) {
             boolean single = !singles.isEmpty() && multicast.hasRoom(SendClass.PUBLISH);
             boolean fragment = !fragments.isEmpty() && multicast.hasRoom(SendClass.FRAGMENT);
             if (!single && !fragment) {
                 break;
             }
             singleWasLast = !fragment || (single && !singleWasLast);
-            Bytes id = (singleWasLast ? singles : fragments).remove();
-            unsent.remove(id);
-            SrpPacket packet = context.cache.handover(id, context.now());
-            if (packet != null) {
-                List<KnownPeer> targets = multicast.firstTargets(packet);
-                multicast.sendTo(packet, targets);
-                targets.forEach(peer -> handovers.published(peer, id));
-            }
+            send((singleWasLast ? singles : fragments).remove());
         }
         if (waiting() > 0) {
             nextNs = context.now() + PACE_NS;
+        }
+    }
+
+    /** Before the end: as many more as can still leave. The others are in the cache, and so in a state folder. */
+    void finish() {
+        for (int i = 0; i < SrpContext.LAST_BURST && context.ready() && waiting() > 0; i++) {
+            send((singles.isEmpty() ? fragments : singles).remove());
+        }
+    }
+
+    private void send(Bytes id) {
+        unsent.remove(id);
+        SrpPacket packet = context.cache.handover(id, context.now());
+        if (packet != null) {
+            List<KnownPeer> targets = multicast.firstTargets(packet);
+            multicast.sendTo(packet, targets);
+            targets.forEach(peer -> handovers.published(peer, id));
         }
     }
 }

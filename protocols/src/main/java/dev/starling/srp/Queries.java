@@ -21,6 +21,7 @@ final class Queries {
     private static final Bytes ANSWER = Bytes.utf8("2");
     private static final int ID_LENGTH = 32;
     private static final int ROUTES_OWN_MAX = 1024;
+    private static final long NEXT_FRAGMENT_NS = 10_000_000_000L;
     private static final long OWN_NS = 60_000_000_000L;
 
     /** Where an answer goes. */
@@ -142,7 +143,9 @@ final class Queries {
                     cached.with()
                             .type(SrpType.QUERY)
                             .usr3(packet.usr3())
-                            .usr4(ANSWER).build(), SendClass.STREAM);
+                            .usr4(ANSWER)
+                            .build(),
+                    SendClass.STREAM);
             return;
         }
         if (wanted == null) {
@@ -190,6 +193,8 @@ final class Queries {
         context.seenPackets.remember(
                 seen, context.now() + context.config.timers().keepalive());
         if (mine != null) {
+            // On a slow path a long answer takes longer than a question waits for its beginning.
+            own.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
             deliver(mine, from, packet);
             return;
         }
@@ -206,6 +211,7 @@ final class Queries {
             context.reject(SrpRejection.HOPS);
             return;
         }
+        routes.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
         context.send(
                 route.to(),
                 route.socket(),

@@ -25,6 +25,12 @@ public final class SrpCodec {
 
     private SrpCodec() {}
 
+    /** Whether a datagram says that it is a PUBLISH or a STREAM; nothing else of it is looked at. */
+    static boolean isMessage(byte[] datagram) {
+        int type = datagram.length > Integer.BYTES ? datagram[Integer.BYTES] : 0;
+        return type == SrpType.PUBLISH.code() || type == SrpType.STREAM.code();
+    }
+
     /** What {@link #decode} makes of a datagram. */
     public sealed interface Decoded {
         /**

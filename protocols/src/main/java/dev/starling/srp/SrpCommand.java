@@ -45,7 +45,7 @@ public sealed interface SrpCommand {
 
     /**
      * Send a message to one known peer, directly or through its proxy; unreliable, like a datagram. Answered by {@link
-     * SrpEvent.Failed} only when the peer is not known.
+     * SrpEvent.Failed} only when the peer is not known, or too much waits for it.
      *
      * @param to the peer's id, 32 bytes
      */
@@ -55,6 +55,9 @@ public sealed interface SrpCommand {
             Bytes to,
             @Nullable String event,
             Bytes message) implements SrpCommand {}
+
+    /** The same, answered by {@link SrpEvent.Sent} when its last packet has left, or by {@link SrpEvent.Failed} when that will not be. */
+    record AwaitedStream(Stream stream) implements SrpCommand {}
 
     /**
      * Ask everybody. Answers come as {@link SrpEvent.Answered}.

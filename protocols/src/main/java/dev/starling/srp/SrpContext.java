@@ -1,6 +1,5 @@
 package dev.starling.srp;
 
-import dev.starling.srp.sending.Paces;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -12,7 +11,9 @@ import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.AddressBudget;
+import dev.starling.srp.sending.Departures;
 import dev.starling.srp.sending.NamedAddresses;
+import dev.starling.srp.sending.Paces;
 import dev.starling.srp.sending.ReceiveRates;
 import dev.starling.srp.sending.ReferenceQuota;
 import dev.starling.srp.sending.SeenPackets;
@@ -39,6 +40,10 @@ final class SrpContext {
 
     private static final int SALT_BYTES = 8;
     private static final int BACKLOG = 64;
+    private static final int QUEUE_LOW = 256;
+
+    /** So many datagrams go to each endpoint at once when the peer stops. */
+    static final int LAST_BURST = 256;
 
     final SrpMachine.Setup setup;
     final SrpConfig config;
@@ -49,6 +54,7 @@ final class SrpContext {
     final SeenPackets seenPackets;
     final Paces paces;
     final SendQueue queue;
+    final Departures departures = new Departures();
     final AddressBudget budget;
     final ReceiveRates rates;
     private final ReferenceQuota referenceQuota;
@@ -181,6 +187,10 @@ final class SrpContext {
 
     private void sendNow(int socket, Endpoint to, byte[] data) {
         out(new DatagramOutput.Send<>(socket, to, data));
+        Long ended = departures.left(data);
+        if (ended != null) {
+            emit(new SrpEvent.Sent(ended));
+        }
     }
 
     /** Sends what has waited and may go now. */
@@ -194,6 +204,7 @@ final class SrpContext {
         seenPackets.expire(now());
         rates.expire(now());
         queue.expire(now());
+        failDropped();
     }
 
     /** Whether more messages of this class wait for a peer than keep its path busy: the rest is better kept in the cache. */
@@ -201,10 +212,29 @@ final class SrpContext {
         return queue.waiting(peer.endpoint, as) >= BACKLOG;
     }
 
-    /** A peer is no longer connected: what waits for it is dropped, and counted. */
-    void abandon(KnownPeer peer) {
-        for (int left = queue.abandon(peer.endpoint); left > 0; left--) {
+    /** Whether much waits for its turn although its path would take it. */
+    boolean isSendingAllItMay() {
+        return queue.waiting() >= QUEUE_LOW && queue.anyReady();
+    }
+
+    /** Nobody answers at this endpoint any more: what waits for it is dropped, and counted. */
+    void abandon(Endpoint at) {
+        for (int left = queue.abandon(at); left > 0; left--) {
             reject(SrpRejection.UNKNOWN_PEER);
+        }
+    }
+
+    /** Before the end: what waits gets its only chance, and what is too much for that is counted. */
+    void flush() {
+        for (int left = queue.flush(LAST_BURST, this::sendNow); left > 0; left--) {
+            reject(SrpRejection.QUEUE_FULL);
+        }
+        failDropped();
+    }
+
+    private void failDropped() {
+        for (long token : departures.dropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
+            emit(new SrpEvent.Failed(token, "the message was dropped before all of it had left"));
         }
     }
 

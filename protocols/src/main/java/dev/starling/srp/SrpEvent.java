@@ -93,4 +93,7 @@ public sealed interface SrpEvent {
 
     /** Packets left the cache. */
     record Removed(List<Bytes> packetIds) implements SrpEvent {}
+
+    /** The last packet of an {@link SrpCommand.AwaitedStream} has left. */
+    record Sent(long token) implements SrpEvent {}
 }

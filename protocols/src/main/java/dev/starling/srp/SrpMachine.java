@@ -6,6 +6,7 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.core.Triage;
 import dev.starling.identity.Identity;
 import dev.starling.nat.Lull;
 import dev.starling.srp.body.SrpBodies;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Order: {@link DatagramInput.SocketOpened} for both first sockets, {@link SrpCommand.Restore} if there is a state,
  * {@link SrpCommand.AddBootstrap}; from then on anything at any time.
  */
-public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> {
+public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
     /** The main socket's number. */
     public static final int MAIN = 0;
 
@@ -113,9 +114,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final class LinkEvents implements Contacts.Listener {
         @Override
         public void connected(KnownPeer peer) {
-            if (!peer.indexed) {
-                bootstraps.heard(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
-            }
+            bootstraps.connected(peer);
             traversal.connected(peer);
             joinHandler.connected(peer);
             reflection.candidateHeard();
@@ -183,6 +182,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
     }
 
+    @Override
+    public boolean canWait(byte[] datagram) {
+        return SrpCodec.isMessage(datagram);
+    }
+
     private void opened(int socket, Endpoint local) {
         switch (socket) {
             case MAIN -> {
@@ -216,7 +220,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             }
             case SrpCommand.Publish publish -> publish(publish);
             case SrpCommand.Confirm(long token) -> confirm(token);
-            case SrpCommand.Stream stream -> streams.send(stream);
+            case SrpCommand.Stream stream -> streams.send(stream, /* awaited= */ false);
+            case SrpCommand.AwaitedStream awaited -> streams.send(awaited.stream(), /* awaited= */ true);
             case SrpCommand.Query query -> queries.ask(query);
             case SrpCommand.Fetch(Bytes packetId) -> gaps.fetch(packetId);
             case SrpCommand.Answer answer -> queries.answer(answer);
@@ -225,6 +230,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Mapped(Endpoint outer) -> reflection.mapped(outer);
             case SrpCommand.Stop() -> {
                 openings.finish();
+                publisher.finish();
+                context.flush();
                 contacts.heartbeats.farewell();
                 stopped = true;
             }

@@ -8,6 +8,7 @@ import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.StrictSeal;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** STREAM (§10): messages to one peer, sealed for the group, direct or through the peer that introduced it. */
@@ -26,7 +27,8 @@ final class Streams {
                 context.config.limits().fragments());
     }
 
-    void send(SrpCommand.Stream command) {
+    /** @param awaited whether to tell when it has left */
+    void send(SrpCommand.Stream command, boolean awaited) {
         KnownPeer to = context.peers.get(command.to());
         KnownPeer hop = to == null ? null : nextHop(to);
         if (hop == null) {
@@ -49,9 +51,24 @@ final class Streams {
         Bytes sealed =
                 Publisher.seal(context, template, command.keys(), command.event(), command.to(), command.message());
         Bytes meta = Fragments.distinctMeta(sealed);
-        for (SrpPacket packet : Fragments.cut(template.build(), sealed, context.epochMs(), meta)) {
+        List<SrpPacket> packets = Fragments.cut(template.build(), sealed, context.epochMs(), meta);
+        int waiting = context.queue.waiting(hop.endpoint, SendClass.STREAM);
+        // Room would be made by dropping parts of the earlier messages, and none of them would be whole.
+        if (waiting > 0 && context.queue.room(hop.endpoint, SendClass.STREAM) < packets.size()) {
+            context.reject(SrpRejection.QUEUE_FULL, "stream");
+            context.emit(new SrpEvent.Failed(
+                    command.token(),
+                    waiting + " packets wait for peer " + command.to() + "; send again when they have left"));
+            return;
+        }
+        for (SrpPacket packet : packets.subList(0, packets.size() - 1)) {
             context.send(hop, packet, SendClass.STREAM);
         }
+        byte[] last = SrpCodec.encode(packets.getLast());
+        if (awaited) {
+            context.departures.expect(last, command.token(), hop);
+        }
+        context.send(hop, SrpType.STREAM, last, SendClass.STREAM);
     }
 
     /** The peer itself where it is direct, else its proxy; a proxy's own proxy is not followed. */

@@ -2,6 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.nat.traversal.Approach;
 import dev.starling.nat.traversal.Attempt;
@@ -41,7 +42,9 @@ final class Traversal {
     private final SrpContext context;
     private final Contacts contacts;
     private final SocketPool<SrpEvent> pool;
-    private final Map<Bytes, Introduced> attempts = new LinkedHashMap<>();
+    private final Map<Bytes, Introduced> attempts = new LinkedHashMap<>(4);
+    /** No attempt has a step before. */
+    private long nextNs = Env.NEVER;
 
     Traversal(SrpContext context, Contacts contacts) {
         this.context = context;
@@ -79,15 +82,15 @@ final class Traversal {
     }
 
     long deadlineNs() {
-        long next = pool.deadlineNs();
-        for (Introduced peer : attempts.values()) {
-            next = Math.min(next, peer.attempt().nextNs());
-        }
-        return next;
+        return Math.min(pool.deadlineNs(), attempts.isEmpty() ? Env.NEVER : nextNs);
     }
 
     void tick() {
         pool.closeUnused(context.now(), context::out);
+        if (context.now() < nextNs) {
+            return;
+        }
+        nextNs = Env.NEVER;
         for (Introduced peer : List.copyOf(attempts.values())) {
             if (peer.attempt().isOver(context.now())) {
                 attempts.remove(peer.peerId());
@@ -106,6 +109,7 @@ final class Traversal {
                 case RELAY -> fallBack(peer);
             }
         }
+        nextNs = Math.min(nextNs, peer.attempt().nextNs());
     }
 
     private SrpPacket ping(Introduced peer) {

@@ -134,8 +134,8 @@ class CongestionTest {
         lan.run(100 * MS);
         int before = reference.got(SrpType.STREAM).size();
         lan.latencyNs = 400 * MS;
-        lan.run(5 * SECOND);
-        assertThat(reference.got(SrpType.STREAM).size() - before).isBetween(50, 400);
+        lan.run(4 * SECOND);
+        assertThat(reference.got(SrpType.STREAM).size() - before).isBetween(40, 400);
     }
 
     @Test
@@ -166,6 +166,87 @@ class CongestionTest {
         assertThat(friend.all(SrpEvent.Streamed.class)).isEmpty();
         lan.run(20 * SECOND);
         assertThat(friend.all(SrpEvent.Streamed.class)).hasSize(1);
+    }
+
+    private void stream(long token, Lan.Node to, int bytes) {
+        sender.command(new SrpCommand.AwaitedStream(
+                new SrpCommand.Stream(token, Lan.KEYS, to.id(), "e", Bytes.wrap(new byte[bytes]))));
+    }
+
+    private List<Long> sentTokens() {
+        return sender.all(SrpEvent.Sent.class).stream()
+                .map(SrpEvent.Sent::token)
+                .toList();
+    }
+
+    private List<Long> failedTokens() {
+        return sender.all(SrpEvent.Failed.class).stream()
+                .map(SrpEvent.Failed::token)
+                .toList();
+    }
+
+    @Test
+    void a_message_to_one_peer_counts_as_sent_when_its_last_packet_has_left() {
+        stream(1, receiver, 10);
+        assertThat(sentTokens()).containsExactly(1L);
+        stream(2, receiver, 200_000);
+        assertThat(sentTokens()).containsExactly(1L);
+        assertThat(lan.runUntil(() -> sentTokens().contains(2L), SECOND)).isTrue();
+        assertThat(Puppet.sent(sender, SrpType.STREAM)).hasSize((int) sender.count("out.stream"));
+    }
+
+    @Test
+    void one_that_finds_no_room_is_refused_whole_and_one_whose_peer_goes_fails() {
+        receiver.dead = true;
+        for (long token = 1; token <= 3; token++) {
+            stream(token, receiver, FRAGMENTS * 1000);
+        }
+        assertThat(failedTokens()).containsExactly(3L);
+        lan.run(60 * SECOND);
+        assertThat(failedTokens()).containsExactly(3L, 1L, 2L);
+    }
+
+    @Test
+    void what_waits_when_the_peer_stops_gets_its_chance() {
+        for (int i = 0; i < 200; i++) {
+            publishWord("word " + i);
+        }
+        sender.command(new SrpCommand.Stop());
+        lan.run(SECOND);
+        assertThat(receiver.machine.cachePackets()).isEqualTo(200);
+    }
+
+    @Test
+    void what_is_too_much_for_that_fails_and_is_counted() {
+        stream(1, receiver, FRAGMENTS * 1000);
+        sender.command(new SrpCommand.Stop());
+        assertThat(failedTokens()).containsExactly(1L);
+        assertThat(sender.count("rejected.queue-full"))
+                .isPositive()
+                .isEqualTo(sender.count("out.stream")
+                        - Puppet.sent(sender, SrpType.STREAM).size());
+    }
+
+    @Test
+    void much_that_waits_for_slow_neighbours_holds_up_no_word() {
+        List<Lan.Node> slow = List.of(lan.seedNode(), lan.seedNode(), lan.seedNode());
+        slow.forEach(each -> sender.command(new SrpCommand.AddBootstrap(each.main)));
+        lan.run(10 * SECOND);
+        for (Lan.Node each : slow) {
+            each.dead = true;
+            stream(1, each, FRAGMENTS * 1000);
+            stream(2, each, FRAGMENTS * 1000);
+        }
+        publishWord("word");
+        lan.run(50 * MS);
+        assertThat(receiver.machine.cachePackets()).isEqualTo(1);
+    }
+
+    @Test
+    void a_way_that_has_become_longer_is_not_taken_for_a_queue_for_long() {
+        lan.latencyNs += 100 * MS;
+        stream(1, receiver, 500_000);
+        assertThat(lan.runUntil(() -> !sentTokens().isEmpty(), 8 * SECOND)).isTrue();
     }
 
     @Test

@@ -123,6 +123,18 @@ class ScoutsTest {
     }
 
     @Test
+    void who_has_only_connected_to_us_is_not_tried_in_the_next_life_either() {
+        Lan lan = withoutSeeds(1, 1);
+        Lan.Node node = peers(lan).getFirst();
+        Puppet.around(lan, node, 0, 6);
+        SrpState state = node.machine.state();
+        assertThat(state.peers()).filteredOn(peer -> !peer.indexed()).hasSize(6);
+        Lan.Node back = lan.restart(node);
+        back.command(new SrpCommand.Restore(state));
+        assertThat(back.machine.state().peers()).isEmpty();
+    }
+
+    @Test
     void a_neighbour_of_an_earlier_life_gets_three_pings() {
         Lan lan = new Lan(1);
         Lan.Node back = lan.node();

@@ -16,6 +16,8 @@ enum Count {
     SEND_NO_SOCKET("socket.drop.sendNoSocket"),
     /** Longer than any datagram of the protocol. */
     RECEIVE_OVERSIZE("socket.drop.receiveOversize"),
+    /** Could wait, and the machine was too far behind. */
+    RECEIVE_OVERLOAD("socket.drop.receiveOverload"),
     RECEIVE_FAILED("socket.drop.receiveFailed"),
     SOCKET_FAILED("socket.openFailed"),
     COMMAND_QUEUE_FULL("loop.drop.commandQueueFull");

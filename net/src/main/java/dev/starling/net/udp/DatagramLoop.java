@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
+import dev.starling.core.Triage;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
@@ -38,6 +39,9 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     private static final Endpoint ANY = new Endpoint(IpAddress.ANY, 0);
 
+    /** A machine that is behind has so many times a round's datagrams read ahead of it. */
+    private static final int READ_AHEAD = 8;
+
     private final String name;
     private final LoopOptions options;
     private final WorldClock clock;
@@ -54,6 +58,8 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private volatile @Nullable Thread thread;
     /** While the machine runs; on the loop only. */
     private @Nullable MachineRun<C, E> running;
+    /** The same, of a machine that tells what can wait. */
+    private @Nullable Backlog backlog;
 
     private DatagramLoop(String name, LoopOptions options, WorldClock clock) throws IOException {
         this.name = name;
@@ -235,6 +241,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             Endpoint base = first.isEmpty() ? ANY : localEndpoint();
             MachineRun<C, E> run = new MachineRun<>(machine, events, sockets, base, options, counts, clock);
             running = run;
+            backlog = machine instanceof Triage triage ? new Backlog(triage, run, counts) : null;
             for (UdpSocket socket : first) {
                 run.feed(new DatagramInput.SocketOpened<>(socket.number(), socket.local()));
             }
@@ -264,11 +271,25 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             // Until the queue is empty or the sockets are due.
         }
         for (UdpSocket socket : ready) {
-            sockets.receive(socket, run);
+            receive(socket, run);
         }
         ready.clear();
+        if (backlog != null) {
+            backlog.work(options.datagramsPerSocketAndRound());
+        }
         run.feedAnswers();
         run.tick();
+    }
+
+    private void receive(UdpSocket socket, MachineRun<C, E> run) {
+        boolean more = isBehind() || sockets.receive(socket, run);
+        for (int i = 0; more && backlog != null && i < READ_AHEAD; i++) {
+            more = sockets.receive(socket, backlog);
+        }
+    }
+
+    private boolean isBehind() {
+        return backlog != null && !backlog.isEmpty();
     }
 
     private boolean work(MachineRun<C, E> run) {
@@ -283,7 +304,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     }
 
     private void select(MachineRun<C, E> run, List<UdpSocket> ready) throws IOException {
-        long idleNs = queue.isEmpty() ? run.idleNs() : 0;
+        long idleNs = queue.isEmpty() && !isBehind() ? run.idleNs() : 0;
         Consumer<SelectionKey> collect = key -> ready.add((UdpSocket) key.attachment());
         if (idleNs == 0) {
             selector.selectNow(collect);

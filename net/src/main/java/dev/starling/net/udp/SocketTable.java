@@ -136,8 +136,8 @@ final class SocketTable {
                         && e.getMessage().toLowerCase(Locale.ROOT).contains("unreachable"));
     }
 
-    /** Reads what waits at a socket, up to the limit of a round. */
-    void receive(UdpSocket socket, Sink sink) {
+    /** Reads what waits at a socket, up to the limit of a round; returns whether more may wait. */
+    boolean receive(UdpSocket socket, Sink sink) {
         for (int i = 0;
                 i < options.datagramsPerSocketAndRound() && socket.channel().isOpen();
                 i++) {
@@ -145,14 +145,14 @@ final class SocketTable {
             try {
                 from = (InetSocketAddress) socket.channel().receive(receiveBuffer.clear());
             } catch (ClosedChannelException closedMeanwhile) {
-                return;
+                return false;
             } catch (IOException e) {
                 // An error that the kernel kept for this socket; reading it has cleared it.
                 counts.add(Count.RECEIVE_FAILED);
-                return;
+                return false;
             }
             if (from == null) {
-                return;
+                return false;
             }
             receiveBuffer.flip();
             if (receiveBuffer.remaining() > options.datagramBytesMax()) {
@@ -165,5 +165,6 @@ final class SocketTable {
             counts.add(Count.RECEIVED_BYTES, data.length);
             sink.received(socket.number(), cache.endpoint(from), data);
         }
+        return socket.channel().isOpen();
     }
 }

@@ -4,12 +4,13 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.core.Triage;
 import dev.starling.peer.PathDelay;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** A machine that gets its datagrams later than they came. */
-final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOutput<E>> {
+final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
     /** What a path can hold; more is lost. */
     private static final int HELD_MAX = 16_384;
 
@@ -44,6 +45,11 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
                     datagram.socket(), datagram.from(), datagram.data().clone());
             held.add(new Held<>(env.nowNs() + delayNs, numbers++, copy));
         }
+    }
+
+    @Override
+    public boolean canWait(byte[] datagram) {
+        return machine instanceof Triage triage && triage.canWait(datagram);
     }
 
     @Override

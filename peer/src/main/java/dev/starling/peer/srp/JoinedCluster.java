@@ -219,8 +219,8 @@ final class JoinedCluster implements Cluster {
         long token = peer.nextToken();
         Pending<Boolean> sent = new Pending<>(peer.driver().waitPoint());
         peer.requests().stream(token, sent);
-        peer.command(new SrpCommand.Stream(token, keys, peerId, event, Bytes.of(message)));
-        peer.onLoop(() -> peer.requests().streamed(token));
+        peer.command(
+                new SrpCommand.AwaitedStream(new SrpCommand.Stream(token, keys, peerId, event, Bytes.of(message))));
         return sent;
     }
 

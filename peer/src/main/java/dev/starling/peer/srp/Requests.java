@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Commands under way, by token. Bounded: the oldest publication is forgotten beyond the limit. */
 final class Requests {
     private static final int PUBLICATIONS_MAX = 1024;
+    /** More than the send queue and the commands on their way to it hold. */
+    private static final int STREAMS_MAX = 65_536;
 
     /** A publication as its publisher sees it. */
     static final class Publishing implements Publication {
@@ -110,13 +112,13 @@ final class Requests {
     }
 
     synchronized void stream(long token, Pending<Boolean> sent) {
-        if (streams.size() >= PUBLICATIONS_MAX) {
+        if (streams.size() >= STREAMS_MAX) {
             streams.remove(streams.keySet().iterator().next());
         }
         streams.put(token, sent);
     }
 
-    /** The machine has handled all commands up to this one. */
+    /** Its last packet has left. */
     void streamed(long token) {
         Pending<Boolean> sent;
         synchronized (this) {

@@ -385,6 +385,7 @@ public final class SrpHost {
             case SrpEvent.Answered answered -> requests.answered(answered);
             case SrpEvent.Published published -> published(published);
             case SrpEvent.Holders holders -> requests.holders(holders);
+            case SrpEvent.Sent sent -> requests.streamed(sent.token());
             case SrpEvent.Failed failed -> requests.failed(failed);
             case SrpEvent.Stored stored -> traced(stored);
             case SrpEvent.Removed removed -> {}

@@ -4,11 +4,12 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.core.Triage;
 import dev.starling.peer.DatagramTap;
 
 /** A machine whose datagrams somebody sees, and may stop, on their way in and out. */
 record TappedMachine<C, E>(Machine<DatagramInput<C>, DatagramOutput<E>> machine, DatagramTap tap)
-        implements Machine<DatagramInput<C>, DatagramOutput<E>> {
+        implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
     @Override
     public void handle(DatagramInput<C> input, Env<? super DatagramOutput<E>> env) {
         if (input instanceof DatagramInput.Received<C> received
@@ -23,6 +24,11 @@ record TappedMachine<C, E>(Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             return;
         }
         env.out(output);
+    }
+
+    @Override
+    public boolean canWait(byte[] datagram) {
+        return machine instanceof Triage triage && triage.canWait(datagram);
     }
 
     @Override

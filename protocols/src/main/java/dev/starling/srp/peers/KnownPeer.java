@@ -69,7 +69,7 @@ public final class KnownPeer {
     public long unheardFromNs = Long.MIN_VALUE;
     public long wordAskedNs = Long.MIN_VALUE;
 
-    /** About the shortest that its pongs have taken lately; 0 while unknown. */
+    /** How long its last heartbeat has taken; 0 while unknown. */
     public long roundTripNs;
 
     /** Datagrams that have come from it, for it to learn what is lost; wraps around. */
@@ -127,11 +127,6 @@ public final class KnownPeer {
 
     public boolean heardSince(long ns) {
         return heardNs != Long.MIN_VALUE && heardNs >= ns;
-    }
-
-    /** A heartbeat has been answered. A longer way is believed slowly: more often it is a queue. */
-    public void tookNs(long sampleNs) {
-        roundTripNs = roundTripNs == 0 ? sampleNs : Math.min(sampleNs, roundTripNs + roundTripNs / 4 + SECOND / 100);
     }
 
     /** A reference peer drops a peer that is silent for one of its own periods: keep ahead of it (§4 M). */

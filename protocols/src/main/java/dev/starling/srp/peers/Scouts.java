@@ -17,10 +17,13 @@ public final class Scouts {
     private static final long LOOK_NS = 60 * SECOND;
     private static final long STRANDED_NS = 2 * SECOND;
 
-    /** Neighbours that are found so. While packets come, caches differ all the time, and one will do. */
+    /** Neighbours that are found so within {@link #FOUND_NS}. While packets come, caches differ all the time, and one will do. */
     private static final int FOUND_MAX = 4;
 
     private static final int FOUND_WHILE_BUSY_MAX = 1;
+    private static final long FOUND_NS = 600 * SECOND;
+
+    private record Found(Endpoint at, long atNs) {}
 
     /** What scouts need of their peer. */
     public interface Surroundings {
@@ -45,7 +48,7 @@ public final class Scouts {
     private final PeerTable peers;
     private final Surroundings around;
     /** Those that were connected to for what they hold. */
-    private final List<Endpoint> found = new ArrayList<>(0);
+    private final List<Found> found = new ArrayList<>(0);
 
     private long lookNs = Long.MIN_VALUE;
     private long strandedNs;
@@ -85,16 +88,20 @@ public final class Scouts {
     /** One that was looked for has answered. */
     public void answered(Bytes id, Endpoint at, boolean sameCache) {
         book.answered(new Address(id, at));
-        found.removeIf(each -> !isConnected(each));
+        found.removeIf(each -> !isConnected(each.at()));
         if (isConnected(at)) {
             return;
         }
+        long lately = found.stream()
+                .filter(each -> around.now() - each.atNs() < FOUND_NS)
+                .count();
         boolean quiet = around.isQuiet();
         if (around.isStranded()) {
             around.connect(at, /* needy= */ true);
-        } else if (!sameCache && found.size() < (quiet ? FOUND_MAX : FOUND_WHILE_BUSY_MAX)) {
-            found.add(at);
-            around.connect(at, quiet);
+        } else if (!sameCache && lately < (quiet ? FOUND_MAX : FOUND_WHILE_BUSY_MAX)) {
+            // Full caches differ for good: the places that others keep for the needy are asked for a few times only.
+            around.connect(at, quiet && found.size() < FOUND_MAX);
+            found.add(new Found(at, around.now()));
         }
     }
 }

@@ -30,6 +30,9 @@ public final class Pace {
     /** The shortest round trip counts for one to two such times: routes change. */
     private static final long SHORTEST_NS = 15_000 * MS;
 
+    /** A queue that is still there when the window has been at its least for so long is not ours. */
+    private static final long NOT_OURS_NS = 2000 * MS;
+
     /** Radio links lose a few in a hundred without being full. */
     private static final int LOST_MAX = 6;
 
@@ -75,6 +78,8 @@ public final class Pace {
     private long lost;
     /** What was sent up to here has seen the window before it last shrank. */
     private long shrunkAt;
+    /** When a queue last made it smaller. */
+    private long shrunkNs;
 
     /** @param knownNs the round trip of heartbeats; 0 where there were none */
     Pace(long knownNs, long nowNs) {
@@ -114,6 +119,10 @@ public final class Pace {
 
     /** Whether a ping should follow the datagram that has just been taken. */
     boolean wantsAnswer() {
+        // A reference peer goes through its whole cache for each pong.
+        if (received == UNCOUNTED && answered.number() > 0 && pacedNs - asked.atNs() < SLOWEST_NS) {
+            return false;
+        }
         return sent - asked.sent() >= Math.max(ASK_EVERY_MIN, window / ASKS_A_WINDOW)
                 || (heldBack && pacedNs - asked.atNs() >= Math.clamp(roundTripNs, SLOWEST_NS, ASK_AGAIN_MAX_NS));
     }
@@ -147,7 +156,13 @@ public final class Pace {
         if (mark.sent() <= shrunkAt) {
             lost = 0;
             judged = 0;
+        } else if (queueNs > QUEUE_MAX_NS && window <= WINDOW_MIN && nowNs - shrunkNs >= NOT_OURS_NS) {
+            // The way has become longer, or others fill it: either way the delay does not go by sending less.
+            shortestNs = latestRoundTripNs;
+            shortestBeforeNs = latestRoundTripNs;
+            doubling = true;
         } else if (queueNs > QUEUE_MAX_NS) {
+            shrunkNs = window > WINDOW_MIN ? nowNs : shrunkNs;
             shrink(1 - queueNs / (double) roundTripNs);
         } else if (loss > 0 || unanswered >= UNANSWERED_MANY) {
             shrink(doubling ? KEPT_MIN : 1 - 2 * loss);

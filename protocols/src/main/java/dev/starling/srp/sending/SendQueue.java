@@ -38,6 +38,9 @@ public final class SendQueue {
     private static final int RATES_MAX = 4096;
     private static final int OPENER_BURST_SHARE = 4;
 
+    /** Openers leave in handfuls: waking up for each would cost more than sending it. */
+    private static final int OPENERS_TOGETHER = 16;
+
     /**
      * A datagram that had to go.
      *
@@ -67,6 +70,7 @@ public final class SendQueue {
     private final int destinationMax;
     private final TokenBucket total;
     private final TokenBucket openers;
+    private final int openersTogether;
     private final RateTable<Endpoint> rates;
     private final @Nullable Paces paces;
     private final SendLane[] lanes = new SendLane[SendClass.COUNT];
@@ -92,6 +96,7 @@ public final class SendQueue {
         rates = RateTable.perSecond(limits.perSecondPerPeer(), BURST_PER_PEER, RATES_MAX);
         // All ports of one traversal open in less than half a second: the other side tries for two.
         openers = TokenBucket.perSecond(2L * limits.openers(), Math.max(1, limits.openers() / OPENER_BURST_SHARE));
+        openersTogether = Math.clamp(limits.openers() / OPENER_BURST_SHARE, 1, OPENERS_TOGETHER);
         for (int i = 0; i < lanes.length; i++) {
             lanes[i] = new SendLane(SendClass.of(i));
         }
@@ -121,12 +126,37 @@ public final class SendQueue {
         if (waiting == 0) {
             return true;
         }
+        return !anyReady() && blocked.nextNs() > nowNs && !destinations.containsKey(to);
+    }
+
+    /** Whether anything waits that its destination would take now. */
+    public boolean anyReady() {
         for (SendLane lane : lanes) {
             if (lane.ready()) {
-                return false;
+                return true;
             }
         }
-        return blocked.nextNs() > nowNs && !destinations.containsKey(to);
+        return false;
+    }
+
+    /** Empties the queue, whatever the rates: the first so many for each destination are sent, without openers. Returns how many messages were not. */
+    public int flush(int mostForOne, Sink sink) {
+        resume(Env.NEVER);
+        Map<Endpoint, Integer> sent = new HashMap<>();
+        int left = 0;
+        for (SendLane lane : lanes) {
+            while (lane.ready()) {
+                Destination destination = lane.first();
+                Item item = lane.takeFirst();
+                gone(destination);
+                if (lane.of() != SendClass.OPENER && sent.merge(item.to, 1, Integer::sum) <= mostForOne) {
+                    sink.send(item.socket, item.to, item.data);
+                } else if (lane.of().isPaced()) {
+                    left++;
+                }
+            }
+        }
+        return left;
     }
 
     /**
@@ -246,7 +276,9 @@ public final class SendQueue {
         for (SendLane lane : lanes) {
             lane.suspend(destination);
         }
-        blocked.add(destination, paces != null && destination.byPace ? paces.nextNs(destination.key) : rates.nextNs(destination.key, 1));
+        blocked.add(
+                destination,
+                paces != null && destination.byPace ? paces.nextNs(destination.key) : rates.nextNs(destination.key, 1));
     }
 
     /** A ping that measures a path has been answered; see {@link Pace#answered}. */
@@ -294,7 +326,9 @@ public final class SendQueue {
         long nextNs = blocked.nextNs();
         for (SendLane lane : lanes) {
             if (lane.ready()) {
-                nextNs = Math.min(nextNs, lane.of() == SendClass.OPENER ? openers.nextNs(1) : 0);
+                nextNs = Math.min(
+                        nextNs,
+                        lane.of() == SendClass.OPENER ? openers.nextNs(Math.min(openersTogether, lane.waiting())) : 0);
             }
         }
         return Math.max(nextNs, total.nextNs(1));
@@ -305,6 +339,11 @@ public final class SendQueue {
         Destination destination = destinations.get(to);
         int waitingThere = destination == null ? 0 : destination.waiting;
         return Math.max(0, Math.min(max - waiting, destinationMax - waitingThere));
+    }
+
+    /** How many more of a class it takes before one of that class, or a higher one, is dropped for its part's sake. */
+    public int room(Endpoint to, SendClass as) {
+        return destinationMax - waiting(to, as);
     }
 
     /** Datagrams that wait. */

@@ -37,6 +37,7 @@ public final class SummaryTrie {
     private static final int JOIN_MAX = 16;
 
     private static final int GROWTH = 8;
+    private static final int[] NO_STARTS = {};
     private static final int TEXT_IDS = 4;
 
     /** Both digits of each byte, in the order that {@link #TWO_BYTES} writes. */
@@ -44,6 +45,8 @@ public final class SummaryTrie {
 
     private static final VarHandle TWO_BYTES =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final VarHandle FOUR_BYTES = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     static {
         byte[] digits = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -59,6 +62,8 @@ public final class SummaryTrie {
         Bytes hash;
         /** In a leaf its ids, sorted, the first {@code count}; of no use in other nodes. */
         Bytes[] ids = new Bytes[0];
+        /** Their first bytes: a search that reads the ids themselves waits for memory at each step. */
+        int[] starts = NO_STARTS;
         /** Null in a leaf. */
         @Nullable
         Node @Nullable [] children;
@@ -82,6 +87,9 @@ public final class SummaryTrie {
     }
 
     public boolean contains(Bytes id) {
+        if (id.length() != ID_BYTES) {
+            return false;
+        }
         Node node = root;
         for (int depth = 0; node.children != null; depth++) {
             Node child = node.children[id.nibble(depth)];
@@ -90,7 +98,29 @@ public final class SummaryTrie {
             }
             node = child;
         }
-        return Arrays.binarySearch(node.ids, 0, node.count, id) >= 0;
+        return search(node, node.count, id) >= 0;
+    }
+
+    private static int startOf(Bytes id) {
+        return (int) FOUR_BYTES.get(id.shared(), 0);
+    }
+
+    /** As {@link Arrays#binarySearch(Object[], Object)} among the first ids of a leaf. */
+    private static int search(Node leaf, int count, Bytes id) {
+        int start = startOf(id);
+        int low = 0;
+        int high = count - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = Integer.compareUnsigned(leaf.starts[middle], start);
+            order = order == 0 ? leaf.ids[middle].compareTo(id) : order;
+            if (order == 0) {
+                return middle;
+            }
+            low = order < 0 ? middle + 1 : low;
+            high = order < 0 ? high : middle - 1;
+        }
+        return -low - 1;
     }
 
     /**
@@ -131,12 +161,15 @@ public final class SummaryTrie {
     }
 
     private static void insert(Node leaf, Bytes id) {
-        int at = -Arrays.binarySearch(leaf.ids, 0, leaf.count, id) - 1;
+        int at = -search(leaf, leaf.count, id) - 1;
         if (leaf.count == leaf.ids.length) {
             leaf.ids = Arrays.copyOf(leaf.ids, leaf.count + GROWTH);
+            leaf.starts = Arrays.copyOf(leaf.starts, leaf.ids.length);
         }
         System.arraycopy(leaf.ids, at, leaf.ids, at + 1, leaf.count - at);
+        System.arraycopy(leaf.starts, at, leaf.starts, at + 1, leaf.count - at);
         leaf.ids[at] = id;
+        leaf.starts[at] = startOf(id);
         leaf.count++;
         leaf.hash = null;
     }
@@ -146,6 +179,7 @@ public final class SummaryTrie {
         Bytes[] ids = leaf.ids;
         int count = leaf.count;
         leaf.ids = new Bytes[0];
+        leaf.starts = NO_STARTS;
         leaf.children = new Node[CacheSummary.BUCKETS];
         leaf.count = 0;
         for (int i = 0; i < count; i++) {
@@ -155,7 +189,7 @@ public final class SummaryTrie {
 
     /** Removes an id; false when it is not there. */
     public boolean remove(Bytes id) {
-        if (id.length() != ID_BYTES || !contains(id)) {
+        if (!contains(id)) {
             return false;
         }
         whole = null;
@@ -167,7 +201,8 @@ public final class SummaryTrie {
         node.hash = null;
         node.count--;
         if (node.children == null) {
-            int at = Arrays.binarySearch(node.ids, 0, node.count + 1, id);
+            int at = search(node, node.count + 1, id);
+            System.arraycopy(node.starts, at + 1, node.starts, at, node.count - at);
             System.arraycopy(node.ids, at + 1, node.ids, at, node.count - at);
             Arrays.fill(node.ids, node.count, node.count + 1, null);
             return;
@@ -186,6 +221,7 @@ public final class SummaryTrie {
             collect(node, ids, node.count);
             node.children = null;
             node.ids = ids.toArray(Bytes[]::new);
+            node.starts = ids.stream().mapToInt(SummaryTrie::startOf).toArray();
         }
     }
 

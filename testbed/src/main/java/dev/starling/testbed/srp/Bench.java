@@ -140,7 +140,7 @@ public final class Bench {
         }
     }
 
-    private static SrpConfig unlimited() {
+    static SrpConfig unlimited() {
         return rates(4 * FAST, 4 * FAST, 4 * FAST);
     }
 

@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
+import dev.starling.core.Triage;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -22,9 +23,10 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A peer on real sockets on loopback that a benchmark drives: it may send datagrams at a rate, and count PUBLISH instead of taking it. */
-final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, AutoCloseable {
+final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
     private static final int TYPE_AT = 4;
     private static final long PACE_NS = 1_000_000;
     private static final int BURST_MAX = 256;
@@ -39,6 +41,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
     // All that follows belongs to the loop.
     long counted;
     long offered;
+    private byte @Nullable [] first;
     private Iterator<byte[]> load = Collections.emptyIterator();
     private Endpoint target;
     private double perNs;
@@ -115,6 +118,9 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
                 && received.data().length > TYPE_AT
                 && received.data()[TYPE_AT] == SrpType.PUBLISH.code()) {
             counted++;
+            // Its machine tells the sender how many have come: it gets each as a copy of the first, which costs little.
+            first = first == null ? received.data() : first;
+            machine.handle(new DatagramInput.Received<>(received.socket(), received.from(), first), env);
             return;
         }
         machine.handle(input, env);
@@ -125,6 +131,11 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
             offered++;
         }
         due = load.hasNext() ? due : 0;
+    }
+
+    @Override
+    public boolean canWait(byte[] datagram) {
+        return machine.canWait(datagram);
     }
 
     @Override

@@ -25,10 +25,10 @@ final class RelayLoad implements AutoCloseable {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
     private static final Duration SYNC_WAIT = Duration.ofSeconds(60);
 
-    /** They compare no caches, choose no feeders and seek no others. */
+    /** They compare no caches, choose no feeders, seek no others, and take any number of packets. */
     private static final SrpConfig PLAIN = SrpConfig.DEFAULT
             .repair(SrpConfig.DEFAULT.repair().none())
-            .limits(SrpConfig.DEFAULT.limits().degree(0, 0));
+            .limits(Bench.unlimited().limits().degree(0, 0));
 
     /** A second: what was offered, what arrived at the four, and the seconds of the relay's processor. */
     record Rates(double offered, double arrived, double cpu) {}

@@ -1,0 +1,48 @@
+package dev.starling.net.udp;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.Triage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Datagrams that were read ahead of a machine that is behind, so that those which cannot wait get to it first. For the loop's thread. */
+final class Backlog implements SocketTable.Sink {
+    /** Two large messages of the Stream Relay Protocol. */
+    static final int WAITING_MAX = 2048;
+
+    private record Waiting(int socket, Endpoint from, byte[] data) {}
+
+    private final Triage triage;
+    private final SocketTable.Sink machine;
+    private final Counts counts;
+    private final Deque<Waiting> waiting = new ArrayDeque<>(0);
+
+    Backlog(Triage triage, SocketTable.Sink machine, Counts counts) {
+        this.triage = triage;
+        this.machine = machine;
+        this.counts = counts;
+    }
+
+    @Override
+    public void received(int socket, Endpoint from, byte[] data) {
+        if (!triage.canWait(data)) {
+            machine.received(socket, from, data);
+        } else if (waiting.size() < WAITING_MAX) {
+            waiting.add(new Waiting(socket, from, data));
+        } else {
+            counts.add(Count.RECEIVE_OVERLOAD);
+        }
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Hands the oldest to the machine, at most so many. */
+    void work(int most) {
+        for (int i = 0; i < most && !waiting.isEmpty(); i++) {
+            Waiting next = waiting.remove();
+            machine.received(next.socket(), next.from(), next.data());
+        }
+    }
+}
