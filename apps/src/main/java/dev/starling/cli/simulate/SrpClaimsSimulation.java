@@ -46,6 +46,12 @@ final class SrpClaimsSimulation extends Simulation {
     private List<Integer> sizes = List.of();
 
     @Option(
+            names = "--flock",
+            paramLabel = "N",
+            description = "Instead: one message among so many peers, and no page; each takes up to 300 kB of heap.")
+    private @Nullable Integer flock;
+
+    @Option(
             names = "--report",
             paramLabel = "FILE",
             description = "Where the page with table and plots goes. Default: ${DEFAULT-VALUE}.")
@@ -57,6 +63,9 @@ final class SrpClaimsSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        if (flock != null) {
+            return flock(flock, console, progress, firstSeed);
+        }
         Claims.Plan plan = new Claims.Plan(
                 Set.copyOf(FigureTable.parts(List.of(Claims.Part.values()), only)),
                 peers(),
@@ -75,6 +84,15 @@ final class SrpClaimsSimulation extends Simulation {
             throw new CommandFailed("cannot write " + report + ": " + e.getMessage());
         }
         console.note("the same with plots: " + report);
+        return table.end();
+    }
+
+    private boolean flock(int count, Console console, Progress progress, long seed) {
+        if (only != null || !sizes.isEmpty()) {
+            throw new IllegalArgumentException("--flock runs alone; leave out --only and --sizes");
+        }
+        FigureTable table = new FigureTable(console, progress);
+        Claims.flock(count, seed, progress, table);
         return table.end();
     }
 }

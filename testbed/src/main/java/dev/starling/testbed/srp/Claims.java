@@ -25,6 +25,7 @@ public final class Claims {
     private static final int SIEGED = 32;
     private static final int[] HOSTILE_PERCENT = {20, 40, 60, 80};
     private static final int ABSENT_TIMES = 8;
+    private static final int FLOCK_MAX = 1_000_000;
     private static final int LETTERS = 1000;
     private static final int FLOODED_PEERS = 48;
     private static final int FLOODED_LETTERS = 48;
@@ -105,6 +106,25 @@ public final class Claims {
             }
         }
         return new Findings(List.copyOf(claims.figures), List.copyOf(claims.plots));
+    }
+
+    /**
+     * One message among so many peers, with as many seeds as they need.
+     *
+     * @throws IllegalArgumentException for fewer than 8 peers or more than a million
+     */
+    public static void flock(int peers, long seed, Progress progress, Consumer<Figure> told) {
+        if (peers < Plan.PEERS_MIN || peers > FLOCK_MAX) {
+            throw new IllegalArgumentException(
+                    "--flock takes " + Plan.PEERS_MIN + " to " + FLOCK_MAX + ", not " + peers);
+        }
+        Flock.Result result = Flock.run(peers, seed, progress);
+        String at = among(peers);
+        told.accept(new Figure(
+                "flock-in-time", at + "have a message within 2.5 s", OURS, 100 * result.inTime(), "%", atLeast(99), 1));
+        told.accept(new Figure("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
+        told.accept(
+                new Figure("flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
     }
 
     /** Runs do not touch each other, so the number of threads changes nothing. */

@@ -24,6 +24,7 @@ final class Town {
     /** The same application, but not the same secret. */
     static final ClusterKeys OTHERS = ClusterKeys.derive("claims", "others");
 
+    static final int SEEDS_KNOWN = 2;
     private static final double LOSS = 0.01;
     private static final double HARD = 0.3;
     /** Peers come over so long, as far as two seeds can take them in. */
@@ -38,10 +39,15 @@ final class Town {
     private final SrpConfig config;
 
     Town(long seed, SrpConfig config) {
+        this(seed, config, SEEDS_KNOWN);
+    }
+
+    /** One with more seeds, of which each peer knows two. */
+    Town(long seed, SrpConfig config, int seedCount) {
         this.config = config;
         simulator = new Simulator(seed, LinkModel.DEFAULT.loss(LOSS));
         random = simulator.random("town", 0);
-        for (int i = 0; i < 2; i++) {
+        for (int i = 0; i < seedCount; i++) {
             Identity identity = Identity.generate(random);
             SrpMachine machine =
                     new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ true), config);
@@ -76,7 +82,11 @@ final class Town {
     Resident start(Resident resident, SrpState state, ClusterKeys group) {
         resident.open();
         resident.command(new SrpCommand.Restore(state));
-        seeds.forEach(seed -> resident.command(new SrpCommand.AddBootstrap(seed.local())));
+        int first = seeds.size() == SEEDS_KNOWN ? 0 : random.nextInt(seeds.size());
+        for (int i = 0; i < SEEDS_KNOWN; i++) {
+            resident.command(new SrpCommand.AddBootstrap(
+                    seeds.get((first + i) % seeds.size()).local()));
+        }
         resident.join(group);
         residents.add(resident);
         return resident;

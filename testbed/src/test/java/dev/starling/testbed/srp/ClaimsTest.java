@@ -2,6 +2,7 @@ package dev.starling.testbed.srp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.srp.SrpConfig;
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,25 @@ class ClaimsTest {
                 Claims.run(new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 1, 1), Progress.NONE, told::add);
         assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
         assertThat(findings.html()).contains("<svg", "128 peers").doesNotContain("http", "src=", "DOES NOT HOLD");
+    }
+
+    @Test
+    void peers_that_know_two_of_several_seeds_are_one_network() {
+        Town town = new Town(1, SrpConfig.DEFAULT, 6);
+        town.populate(48);
+        town.run(20);
+        assertThat(town.seeds).allMatch(seed -> seed.machine.linkCount() > 5 && seed.machine.linkCount() < 48);
+        Spread.Sent message = Spread.Sent.by(town, town.subscribers().getFirst());
+        town.run(3);
+        assertThat(message.delaysS(town.subscribers(), town.nowNs())).allMatch(delay -> delay <= 2.5);
+    }
+
+    @Test
+    void on_slow_lines_a_large_message_arrives_with_little_overflow_and_a_word_passes_it() {
+        LargeMessage.Result result = LargeMessage.run(6, /* slow= */ true, 1);
+        assertThat(result.reached()).isEqualTo(1);
+        assertThat(result.overflow()).isLessThan(0.05);
+        assertThat(result.wordLastS()).isLessThan(1);
     }
 
     @Test

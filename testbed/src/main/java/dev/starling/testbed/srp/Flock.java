@@ -1,0 +1,49 @@
+package dev.starling.testbed.srp;
+
+import dev.starling.srp.SrpConfig;
+import dev.starling.testbed.Progress;
+import java.time.Duration;
+import java.util.List;
+
+/** More peers than two seeds serve: they come, settle, and get one message. */
+final class Flock {
+    /** Each is known to two seeds, which so have half of what they can keep. */
+    private static final int PEERS_A_SEED = 4096;
+
+    private static final int ARRIVALS_A_SECOND = 500;
+    private static final int SETTLING_S = 30;
+    private static final int WAIT_S = 5;
+
+    /**
+     * @param inTime the share of the subscribers that had the message within 2.5 s
+     * @param reached the same within 5 s
+     * @param medianS until half of them had it
+     */
+    record Result(double inTime, double reached, double medianS) {}
+
+    private Flock() {}
+
+    static Result run(int peers, long seed, Progress progress) {
+        Town town = new Town(seed, SrpConfig.DEFAULT, Math.max(Town.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
+        for (int i = 0; i < peers; i++) {
+            progress.at("peers come", i, peers);
+            town.add(i % 2 == 0 ? Town.SUBSCRIBERS : Town.OTHERS);
+            town.simulator.run(Duration.ofSeconds(1).dividedBy(ARRIVALS_A_SECOND));
+        }
+        for (int second = 0; second < SETTLING_S; second++) {
+            progress.at("they settle", second, SETTLING_S);
+            town.run(1);
+        }
+        List<Resident> subscribers = town.subscribers();
+        Spread.Sent message = Spread.Sent.by(town, town.any(subscribers));
+        progress.at("a message spreads", 0, 1);
+        town.run(WAIT_S);
+        List<Double> delays =
+                message.delaysS(subscribers, town.nowNs()).stream().sorted().toList();
+        return new Result(within(delays, 2.5), within(delays, WAIT_S), delays.get(delays.size() / 2));
+    }
+
+    private static double within(List<Double> delays, double seconds) {
+        return delays.stream().filter(delay -> delay <= seconds).count() / (double) delays.size();
+    }
+}
