@@ -358,8 +358,8 @@ final class Contacts {
             context.budget.validated(from, context.now());
             if (ping.purpose() == Purpose.LOOK) {
                 pending.remove(pingId, context.now());
-                listener.found(
-                        pong.responderPeerId(), from, context.cache.hash().equals(pong.cacheSummaryHash()));
+                Bytes theirs = pong.cacheSummaryHash();
+                listener.found(pong.responderPeerId(), from, theirs == null || theirs.equals(context.cache.hash()));
                 return;
             }
             if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.marked(packet) && !ping.bootstrap()) {

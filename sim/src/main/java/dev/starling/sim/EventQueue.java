@@ -92,20 +92,19 @@ public final class EventQueue {
         if (slot <= fineAt) {
             late.add(timeNs, event);
         } else if (timeNs >>> COARSE_BITS == coarseAt) {
-            put(fine, (int) slot & MASK, timeNs, event);
+            put(fine, free, (int) slot & MASK, timeNs, event);
             fineCount++;
         } else if ((timeNs >>> COARSE_BITS) - coarseAt < SLOTS) {
-            put(coarse, (int) (timeNs >>> COARSE_BITS) & MASK, timeNs, event);
+            put(coarse, freeCoarse, (int) (timeNs >>> COARSE_BITS) & MASK, timeNs, event);
             coarseCount++;
         } else {
             far.add(timeNs, event);
         }
     }
 
-    private void put(@Nullable Slot[] wheel, int index, long timeNs, Object event) {
+    private static void put(@Nullable Slot[] wheel, ArrayDeque<Slot> used, int index, long timeNs, Object event) {
         Slot slot = wheel[index];
         if (slot == null) {
-            ArrayDeque<Slot> used = wheel == fine ? free : freeCoarse;
             slot = used.isEmpty() ? new Slot() : used.pop();
             wheel[index] = slot;
         }
@@ -205,7 +204,7 @@ public final class EventQueue {
             long time = far.firstTime();
             Object event = far.removeFirst();
             if (time >>> COARSE_BITS == coarseAt) {
-                put(fine, (int) (time >>> FINE_BITS) & MASK, time, event);
+                put(fine, free, (int) (time >>> FINE_BITS) & MASK, time, event);
                 fineCount++;
             } else {
                 putFirst((int) (time >>> COARSE_BITS) & MASK, time, event);
@@ -217,7 +216,7 @@ public final class EventQueue {
             for (int i = 0; i < slot.count; i++) {
                 Object item = slot.items[i];
                 if (item != null) {
-                    put(fine, (int) (slot.times[i] >>> FINE_BITS) & MASK, slot.times[i], item);
+                    put(fine, free, (int) (slot.times[i] >>> FINE_BITS) & MASK, slot.times[i], item);
                     fineCount++;
                 }
                 slot.items[i] = null;
@@ -229,7 +228,7 @@ public final class EventQueue {
 
     /** A far event enters a coarse slot that was out of reach when it was added, so the slot holds only such events. */
     private void putFirst(int index, long time, Object event) {
-        put(coarse, index, time, event);
+        put(coarse, freeCoarse, index, time, event);
     }
 
     /** Fills {@link #order} with the indices of the slot's events, stably by time: two passes of radix sort. */
