@@ -493,6 +493,7 @@ final class Contacts {
             return null;
         }
         if (leaving.direct()) {
+            context.abandon(leaving.endpoint);
             context.reject(SrpRejection.ENOUGH_PEERS, "made room for another");
             listener.outplaced(leaving);
         }

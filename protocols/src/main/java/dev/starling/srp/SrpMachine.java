@@ -233,6 +233,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                 publisher.finish();
                 context.flush();
                 contacts.heartbeats.farewell();
+                context.flush();
                 stopped = true;
             }
         }

@@ -54,11 +54,13 @@ final class Streams {
         List<SrpPacket> packets = Fragments.cut(template.build(), sealed, context.epochMs(), meta);
         int waiting = context.queue.waiting(hop.endpoint, SendClass.STREAM);
         // Room would be made by dropping parts of the earlier messages, and none of them would be whole.
-        if (waiting > 0 && context.queue.room(hop.endpoint, SendClass.STREAM) < packets.size()) {
+        boolean behindOthers = waiting > 0 || (packets.size() > 1 && context.queue.waiting(SendClass.STREAM) > 0);
+        if (behindOthers && context.queue.room(hop.endpoint, SendClass.STREAM) < packets.size()) {
             context.reject(SrpRejection.QUEUE_FULL, "stream");
             context.emit(new SrpEvent.Failed(
                     command.token(),
-                    waiting + " packets wait for peer " + command.to() + "; send again when they have left"));
+                    context.queue.waiting(SendClass.STREAM)
+                            + " packets of earlier messages wait; send again when they have left"));
             return;
         }
         for (SrpPacket packet : packets.subList(0, packets.size() - 1)) {

@@ -217,6 +217,31 @@ class CongestionTest {
     }
 
     @Test
+    void the_farewell_leaves_behind_them() {
+        for (int i = 0; i < 200; i++) {
+            stream(i, receiver, 10);
+        }
+        lan.run(MS);
+        for (int i = 0; i < 200; i++) {
+            sender.command(new SrpCommand.Join(ClusterKeys.derive("test", "group " + i)));
+        }
+        sender.command(new SrpCommand.Stop());
+        assertThat(Puppet.sent(sender, SrpType.PING).getLast().packet().usr2()).isEqualTo(Heartbeats.BYE);
+    }
+
+    @Test
+    void messages_that_were_taken_are_not_pushed_out_by_pings() {
+        new Line(receiver.main, 1000, 1000);
+        for (int token = 0; token < 2500; token++) {
+            stream(token, receiver, 10);
+        }
+        int refused = failedTokens().size();
+        lan.run(20 * SECOND);
+        assertThat(refused).isPositive();
+        assertThat(sentTokens()).hasSize(2500 - refused);
+    }
+
+    @Test
     void what_is_too_much_for_that_fails_and_is_counted() {
         stream(1, receiver, FRAGMENTS * 1000);
         sender.command(new SrpCommand.Stop());

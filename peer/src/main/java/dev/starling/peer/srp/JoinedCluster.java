@@ -219,8 +219,13 @@ final class JoinedCluster implements Cluster {
         long token = peer.nextToken();
         Pending<Boolean> sent = new Pending<>(peer.driver().waitPoint());
         peer.requests().stream(token, sent);
-        peer.command(
-                new SrpCommand.AwaitedStream(new SrpCommand.Stream(token, keys, peerId, event, Bytes.of(message))));
+        try {
+            peer.command(
+                    new SrpCommand.AwaitedStream(new SrpCommand.Stream(token, keys, peerId, event, Bytes.of(message))));
+        } catch (RuntimeException refused) {
+            peer.requests().endStream(token);
+            throw refused;
+        }
         return sent;
     }
 

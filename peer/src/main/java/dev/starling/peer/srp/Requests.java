@@ -118,6 +118,10 @@ final class Requests {
         streams.put(token, sent);
     }
 
+    synchronized void endStream(long token) {
+        streams.remove(token);
+    }
+
     /** Its last packet has left. */
     void streamed(long token) {
         Pending<Boolean> sent;

@@ -78,8 +78,8 @@ public final class Pace {
     private long lost;
     /** What was sent up to here has seen the window before it last shrank. */
     private long shrunkAt;
-    /** When a queue last made it smaller. */
-    private long shrunkNs;
+    /** When an answer last showed no queue, or found the window above its least. */
+    private long yieldingNs;
 
     /** @param knownNs the round trip of heartbeats; 0 where there were none */
     Pace(long knownNs, long nowNs) {
@@ -152,17 +152,19 @@ public final class Pace {
         answered = mark;
         long queueNs = queueNs(nowNs - mark.atNs(), nowNs);
         double loss = loss(datagrams, count);
+        if (queueNs <= QUEUE_MAX_NS || window > WINDOW_MIN) {
+            yieldingNs = nowNs;
+        }
         doubling &= queueNs < QUEUE_BEGINS_NS;
         if (mark.sent() <= shrunkAt) {
             lost = 0;
             judged = 0;
-        } else if (queueNs > QUEUE_MAX_NS && window <= WINDOW_MIN && nowNs - shrunkNs >= NOT_OURS_NS) {
+        } else if (nowNs - yieldingNs >= NOT_OURS_NS) {
             // The way has become longer, or others fill it: either way the delay does not go by sending less.
             shortestNs = latestRoundTripNs;
             shortestBeforeNs = latestRoundTripNs;
             doubling = true;
         } else if (queueNs > QUEUE_MAX_NS) {
-            shrunkNs = window > WINDOW_MIN ? nowNs : shrunkNs;
             shrink(1 - queueNs / (double) roundTripNs);
         } else if (loss > 0 || unanswered >= UNANSWERED_MANY) {
             shrink(doubling ? KEPT_MIN : 1 - 2 * loss);

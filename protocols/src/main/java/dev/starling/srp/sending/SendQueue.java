@@ -35,6 +35,7 @@ public final class SendQueue {
     /** One destination may hold this part of the queue: the fragments of a whole message of 1 MiB, by default. */
     private static final int DESTINATION_SHARE = 4;
 
+    private static final int CONTROL_SHARE = 32;
     private static final int RATES_MAX = 4096;
     private static final int OPENER_BURST_SHARE = 4;
 
@@ -341,9 +342,13 @@ public final class SendQueue {
         return Math.max(0, Math.min(max - waiting, destinationMax - waitingThere));
     }
 
-    /** How many more of a class it takes before one of that class, or a higher one, is dropped for its part's sake. */
+    /** How many more of a class it takes before one of that class, or a higher one, is dropped; some places are left to control packets. */
     public int room(Endpoint to, SendClass as) {
-        return destinationMax - waiting(to, as);
+        int inAll = max;
+        for (int i = 0; i <= as.ordinal(); i++) {
+            inAll -= lanes[i].waiting();
+        }
+        return Math.min(inAll, destinationMax - waiting(to, as)) - destinationMax / CONTROL_SHARE;
     }
 
     /** Datagrams that wait. */
