@@ -1,12 +1,12 @@
 package dev.starling.srp.peers;
 
-import java.util.OptionalLong;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Ed25519;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,14 +65,17 @@ public record Greeting(int flags, long token, int seen, int own) {
 
     /** The same with the count that the PING has asked for. */
     public Bytes encode(int count) {
-        return Bytes.concat(encode(), Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(count).array()));
+        return Bytes.concat(
+                encode(),
+                Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(count).array()));
     }
 
     /** The count in a PONG's field; empty where it has none. */
     public static OptionalLong countOf(Bytes field) {
         return field.length() < PONG_BYTES + Integer.BYTES || field.at(0) != VERSION
                 ? OptionalLong.empty()
-                : OptionalLong.of(Integer.toUnsignedLong(ByteBuffer.wrap(field.shared()).getInt(PONG_BYTES)));
+                : OptionalLong.of(
+                        Integer.toUnsignedLong(ByteBuffer.wrap(field.shared()).getInt(PONG_BYTES)));
     }
 
     public boolean has(int flag) {

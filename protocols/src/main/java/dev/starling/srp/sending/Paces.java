@@ -22,7 +22,8 @@ public final class Paces {
 
     private final ToLongFunction<Endpoint> roundTripNs;
     private final RateTable<Endpoint> few;
-    // The order of its entries decides nothing. Each has had more than a few datagrams lately, so the rate in all bounds their number.
+    // The order of its entries decides nothing. Each has had more than a few datagrams lately, so the rate in all
+    // bounds their number.
     private final Map<Endpoint, Pace> paces = new HashMap<>(0);
     private final SequencedSet<Endpoint> due = new LinkedHashSet<>(0);
 
