@@ -51,6 +51,9 @@ final class Handovers {
 
     private static final long SLOW_FEEDING_NS = 300_000 * MS;
 
+    /** So long a packet waits for the quota of a reference peer: finding it again takes hundreds of summaries. */
+    private static final long QUOTA_NS = 30_000 * MS;
+
     private record Planned(Bytes packetId, long atNs) {}
 
     private record Offer(Bytes peerId, Bytes packetId) {}
@@ -145,10 +148,12 @@ final class Handovers {
                 continue;
             }
             if (heartbeats.hears(peer) && !context.isBacklogged(peer, SendClass.SYNC)) {
-                Planned oldest = packets.remove(packets.firstKey());
-                count--;
-                if (oldest != null && !isOvertaken(peer, oldest)) {
-                    send(peer, oldest.packetId());
+                Planned oldest = packets.firstEntry().getValue();
+                if (isOvertaken(peer, oldest) || send(peer, oldest)) {
+                    packets.pollFirstEntry();
+                    count--;
+                } else {
+                    passedOver.add(peer.id);
                 }
             } else {
                 passedOver.add(peer.id);
@@ -169,20 +174,26 @@ final class Handovers {
                         < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
     }
 
-    private void send(KnownPeer peer, Bytes packetId) {
+    /** False where it is to wait for the peer's quota. */
+    private boolean send(KnownPeer peer, Planned planned) {
+        Bytes packetId = planned.packetId();
         SrpPacket packet = context.cache.handover(packetId, context.now());
         if (packet == null) {
-            return;
+            return true;
         }
         if (!context.withinQuota(peer, packet)) {
+            if (context.now() - planned.atNs() < QUOTA_NS) {
+                return false;
+            }
             context.reject(SrpRejection.PEER_QUOTA, peer.endpoint.toString());
-            return;
+            return true;
         }
         offer(peer, packetId);
         heartbeats.sent(peer);
         boolean spreads = peer.choosesFeeders && context.cache.spreadingForNs(packetId, context.now()) < YOUNG_NS;
         boolean mark = peer.starling && !spreads && !SrpPacket.isSet(packet.usr4());
         context.send(peer, mark ? packet.with().usr4(MARK).build() : packet, SendClass.SYNC);
+        return true;
     }
 
     void clear() {
