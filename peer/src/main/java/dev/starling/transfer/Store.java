@@ -1,6 +1,7 @@
 package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.OptionalLong;
 
@@ -41,8 +42,22 @@ public interface Store {
         /** Writes into the row of all files. */
         void write(long position, byte[] from, int offset, int length);
 
+        /** The same for what remains of a buffer, which is left as it is. A direct one spares files a copy. */
+        default void write(long position, ByteBuffer from) {
+            byte[] bytes = new byte[from.remaining()];
+            from.get(from.position(), bytes);
+            write(position, bytes, 0, bytes.length);
+        }
+
         /** Reads what was written. */
         void read(long position, byte[] into, int offset, int length);
+
+        /** The same into what remains of a buffer, whose position stays. */
+        default void read(long position, ByteBuffer into) {
+            byte[] bytes = new byte[into.remaining()];
+            read(position, bytes, 0, bytes.length);
+            into.put(into.position(), bytes);
+        }
 
         /** A piece is there as a whole; a later attempt need not get it again. */
         void has(int piece);

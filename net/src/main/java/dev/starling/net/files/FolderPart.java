@@ -199,11 +199,16 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void write(long position, byte[] from, int offset, int length) {
-        row.of(position, length, (file, at, first, count) -> {
+        write(position, ByteBuffer.wrap(from, offset, length));
+    }
+
+    @Override
+    public void write(long position, ByteBuffer from) {
+        row.of(position, from.remaining(), (file, at, first, count) -> {
             Path path = file(file);
             try {
                 files.use(path, channel -> {
-                    ByteBuffer buffer = ByteBuffer.wrap(from, offset + first, count);
+                    ByteBuffer buffer = from.slice(from.position() + first, count);
                     while (buffer.hasRemaining()) {
                         channel.write(buffer, at + count - buffer.remaining());
                     }
@@ -216,23 +221,28 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void read(long position, byte[] into, int offset, int length) {
+        read(position, ByteBuffer.wrap(into, offset, length));
+    }
+
+    @Override
+    public void read(long position, ByteBuffer into) {
         place.readLock().lock();
         try {
-            readNow(position, into, offset, length);
+            readNow(position, into);
         } finally {
             place.readLock().unlock();
         }
     }
 
-    private void readNow(long position, byte[] into, int offset, int length) {
-        row.of(position, length, (file, at, first, count) -> {
+    private void readNow(long position, ByteBuffer into) {
+        row.of(position, into.remaining(), (file, at, first, count) -> {
             Path path = file(file);
             if (unchanged != null) {
                 unchanged.check(path);
             }
             try {
                 files.use(path, channel -> {
-                    ByteBuffer buffer = ByteBuffer.wrap(into, offset + first, count);
+                    ByteBuffer buffer = into.slice(into.position() + first, count);
                     // What is missing counts as wrong, not as a fault.
                     while (buffer.hasRemaining() && channel.read(buffer, at + count - buffer.remaining()) >= 0) {
                         // Until it is full.

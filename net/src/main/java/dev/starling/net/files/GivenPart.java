@@ -103,12 +103,17 @@ public final class GivenPart implements Store.Part {
 
     @Override
     public void read(long position, byte[] into, int offset, int length) {
-        row.of(position, length, (entry, at, first, count) -> {
+        read(position, ByteBuffer.wrap(into, offset, length));
+    }
+
+    @Override
+    public void read(long position, ByteBuffer into) {
+        row.of(position, into.remaining(), (entry, at, first, count) -> {
             Path path = file(entry);
             unchanged.check(path);
             try {
                 files.use(path, channel -> {
-                    ByteBuffer buffer = ByteBuffer.wrap(into, offset + first, count);
+                    ByteBuffer buffer = into.slice(into.position() + first, count);
                     while (buffer.hasRemaining()) {
                         if (channel.read(buffer, at + count - buffer.remaining()) < 0) {
                             throw new IOException("it is shorter than it was");

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One connection with a peer. Sends from any thread, in order; all else happens on the link's loop. */
@@ -42,6 +43,9 @@ final class PeerLink implements LinkHandler {
 
     /** The torrent that it belongs to. */
     interface Swarm {
+        /** Room for a message that comes: of this length, with any content. */
+        byte[] array(int length);
+
         void received(PeerLink link, WireMessage message);
 
         /** So many bytes of contents have left. */
@@ -58,17 +62,20 @@ final class PeerLink implements LinkHandler {
     private static final long UNREAD_BYTES_MAX = 4 << 20;
 
     /** Something to send; {@code contents} of it were asked for. */
-    private record Leaving(byte[] bytes, int contents) {}
+    private record Outgoing(ByteBuffer bytes, int contents, Consumer<ByteBuffer> taken) {}
+
+    /** The same, once the link has it. */
+    private record Leaving(int bytes, int contents) {}
 
     private final Link link;
     private final Owner owner;
     private final @Nullable WireHandshake ours;
-    private final ConcurrentLinkedQueue<Leaving> outbox = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Outgoing> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong unreadBytes = new AtomicLong();
     private final LinkLoop.Timer patience;
     private final ByteBuffer first = ByteBuffer.allocate(WireHandshake.BYTES);
-    private final WireReader reader = new WireReader();
+    private final WireReader reader = new WireReader(this::array);
 
     private @Nullable Disguise disguise;
     private @Nullable Swarm swarm;
@@ -98,9 +105,9 @@ final class PeerLink implements LinkHandler {
         if (ours != null && disguised) {
             disguise =
                     Disguise.dialing(ours.infoHash(), ours.encode(), link.loop().random());
-            send(disguise.key(), 0);
+            send(disguise.key());
         } else if (ours != null) {
-            send(ours.encode(), 0);
+            send(ours.encode());
         }
     }
 
@@ -108,13 +115,28 @@ final class PeerLink implements LinkHandler {
         return link;
     }
 
-    /** The bytes are given away. Who lets too many wait is not talked to any more. */
-    void send(byte[] bytes, int contents) {
-        if (unreadBytes.addAndGet(bytes.length) > UNREAD_BYTES_MAX) {
+    private byte[] array(int length) {
+        return swarm == null ? new byte[length] : swarm.array(length);
+    }
+
+    /** The bytes are given away. */
+    void send(byte[] bytes) {
+        send(ByteBuffer.wrap(bytes), 0, _ -> {});
+    }
+
+    /**
+     * Who lets too many bytes wait is not talked to any more.
+     *
+     * @param contents so many of them were asked for
+     * @param taken gets the buffer back, also where nothing is sent
+     */
+    void send(ByteBuffer bytes, int contents, Consumer<ByteBuffer> taken) {
+        if (unreadBytes.addAndGet(bytes.remaining()) > UNREAD_BYTES_MAX) {
+            taken.accept(bytes);
             abort();
             return;
         }
-        outbox.add(new Leaving(bytes, contents));
+        outbox.add(new Outgoing(bytes, contents, taken));
         if (scheduled.compareAndSet(false, true)) {
             link.loop().execute(this::flush);
         }
@@ -123,12 +145,10 @@ final class PeerLink implements LinkHandler {
     private void flush() {
         scheduled.set(false);
         boolean some = false;
-        for (Leaving next = outbox.poll(); next != null; next = outbox.poll()) {
-            leaving(next);
-            if (disguise != null && disguise.isDone() && disguise.isCiphered()) {
-                disguise.encrypt(next.bytes());
-            }
-            link.write(ByteBuffer.wrap(next.bytes()));
+        for (Outgoing next = outbox.poll(); next != null; next = outbox.poll()) {
+            leaving(new Leaving(next.bytes().remaining(), next.contents()));
+            link.write(disguised(next.bytes()));
+            next.taken().accept(next.bytes());
             some = true;
         }
         if (some) {
@@ -136,9 +156,19 @@ final class PeerLink implements LinkHandler {
         }
     }
 
+    private ByteBuffer disguised(ByteBuffer plain) {
+        if (disguise == null || !disguise.isDone() || !disguise.isCiphered()) {
+            return plain;
+        }
+        byte[] bytes = new byte[plain.remaining()];
+        plain.get(bytes);
+        disguise.encrypt(bytes);
+        return ByteBuffer.wrap(bytes);
+    }
+
     private void leaving(Leaving next) {
         if (leaving.isEmpty()) {
-            leftOfFirst = next.bytes().length;
+            leftOfFirst = next.bytes();
         }
         leaving.add(next);
     }
@@ -175,7 +205,7 @@ final class PeerLink implements LinkHandler {
     private void undisguised(ByteBuffer data) {
         if (!heard && ours == null && !WireHandshake.isBeginning(data)) {
             disguise = Disguise.accepting(owner::infoHashes, link.loop().random());
-            send(disguise.key(), 0);
+            send(disguise.key());
         }
         heard = true;
         Disguise known = disguise;
@@ -197,7 +227,7 @@ final class PeerLink implements LinkHandler {
                 link.write(ByteBuffer.wrap(answer));
                 link.flush();
                 unreadBytes.addAndGet(answer.length);
-                leaving(new Leaving(answer, 0));
+                leaving(new Leaving(answer.length, 0));
             }
             if (known.isDone()) {
                 plain(ByteBuffer.wrap(known.rest()));
@@ -235,7 +265,7 @@ final class PeerLink implements LinkHandler {
                 link.abort();
                 return;
             }
-            send(answer.encode(), 0);
+            send(answer.encode());
         } else if (!ours.infoHash().equals(theirs.infoHash())) {
             link.abort();
             return;
@@ -258,7 +288,7 @@ final class PeerLink implements LinkHandler {
             leftOfFirst -= count;
             if (leftOfFirst == 0) {
                 contents += leaving.removeFirst().contents();
-                leftOfFirst = leaving.isEmpty() ? 0 : leaving.getFirst().bytes().length;
+                leftOfFirst = leaving.isEmpty() ? 0 : leaving.getFirst().bytes();
             }
         }
         if (contents > 0 && swarm != null) {

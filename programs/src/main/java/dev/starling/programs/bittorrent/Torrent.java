@@ -78,6 +78,7 @@ public final class Torrent implements AutoCloseable {
     private volatile boolean wholeBefore;
 
     private final Consumer<Torrent> completed;
+    private final BlockArrays arrays = new BlockArrays(TorrentDisk.BEHIND_BYTES);
     private final Swarm swarm = new Swarm();
     private final WebSeeds webSeeds;
 
@@ -167,7 +168,7 @@ public final class Torrent implements AutoCloseable {
         }
         torrent = known;
         described.complete(known);
-        TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), new Disk());
+        TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), arrays, new Disk());
         disk = opened;
         BitSet there = opened.checkAll(_ -> looked.incrementAndGet());
         synchronized (have) {
@@ -220,6 +221,11 @@ public final class Torrent implements AutoCloseable {
         }
 
         @Override
+        public byte[] array(int length) {
+            return arrays.take(length);
+        }
+
+        @Override
         public void received(PeerLink link, WireMessage message) {
             run.giveSurely(new TorrentInput.Received(number(link), message));
         }
@@ -258,9 +264,13 @@ public final class Torrent implements AutoCloseable {
 
         @Override
         public void broken(PeerException why) {
-            fail(why);
-            close();
+            Torrent.this.broken(why);
         }
+    }
+
+    private void broken(PeerException why) {
+        fail(why);
+        close();
     }
 
     // ---- what the machine wants
@@ -271,7 +281,7 @@ public final class Torrent implements AutoCloseable {
             case TorrentOutput.Send out -> {
                 PeerLink to = links.get(out.peer());
                 if (to != null) {
-                    to.send(WireCodec.encode(out.message()), 0);
+                    to.send(WireCodec.encode(out.message()));
                 } else {
                     webSeeds.said(out.peer(), out.message());
                 }
@@ -355,14 +365,25 @@ public final class Torrent implements AutoCloseable {
                 int bytes = next.getLast().begin()
                         + next.getLast().length()
                         - next.getFirst().begin();
-                TorrentDisk files = disk;
-                PeerLink to = links.get(peer);
-                byte[] data = files == null || to == null ? null : files.data(next, bytes);
-                if (data != null && to != null) {
-                    to.send(data, bytes);
-                } else {
+                if (!send(next, bytes)) {
                     run.giveSurely(new TorrentInput.Served(peer, bytes));
                 }
+            }
+        }
+
+        /** Whether they are on their way. */
+        private boolean send(List<WireMessage.Block> together, int bytes) {
+            TorrentDisk files = disk;
+            PeerLink to = links.get(peer);
+            if (files == null || to == null) {
+                return false;
+            }
+            try {
+                to.send(files.reader().messages(together, bytes), bytes, files.reader()::giveBack);
+                return true;
+            } catch (PeerException unreadable) {
+                broken(unreadable);
+                return false;
             }
         }
 
@@ -380,7 +401,8 @@ public final class Torrent implements AutoCloseable {
 
         private static boolean goesOn(List<WireMessage.Block> taken, WireMessage.Block next) {
             WireMessage.Block last = taken.getLast();
-            return next.piece() == last.piece()
+            return taken.size() < BlockReader.BLOCKS_MAX
+                    && next.piece() == last.piece()
                     && next.begin() == last.begin() + last.length()
                     && next.begin() + next.length() - taken.getFirst().begin() <= TorrentDisk.TOGETHER_BYTES;
         }

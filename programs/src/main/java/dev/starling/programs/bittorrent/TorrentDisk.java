@@ -2,11 +2,11 @@ package dev.starling.programs.bittorrent;
 
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
-import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.transfer.Store;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TorrentDisk implements AutoCloseable {
     /** What waits to be written before connections are held back, and when they may go on. */
-    private static final long BEHIND_BYTES = 16 << 20;
+    static final long BEHIND_BYTES = 8 << 20;
 
-    private static final long CAUGHT_UP_BYTES = 8 << 20;
+    private static final long CAUGHT_UP_BYTES = 4 << 20;
     private static final int READ_BYTES = 1 << 20;
     /** Blocks that follow each other go to the files and come from them together, up to so many bytes. */
     static final int TOGETHER_BYTES = 256 << 10;
@@ -41,6 +41,8 @@ final class TorrentDisk implements AutoCloseable {
     private final Metainfo torrent;
     private final Store.Part files;
     private final TorrentRow row;
+    private final BlockReader reader;
+    private final BlockArrays arrays;
     private final Watch watch;
     /** What is to be done, in order. */
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
@@ -53,7 +55,7 @@ final class TorrentDisk implements AutoCloseable {
     private final Map<Integer, Chain> chains = new HashMap<>();
 
     /** Blocks that follow each other in the row and are not written yet; null until the first one comes. */
-    private byte @Nullable [] gathered;
+    private @Nullable ByteBuffer gathered;
 
     private long gatheredAt;
     private int gatheredBytes;
@@ -67,12 +69,14 @@ final class TorrentDisk implements AutoCloseable {
         }
     }
 
-    TorrentDisk(World world, Metainfo torrent, Store.Part files, Watch watch) {
+    TorrentDisk(World world, Metainfo torrent, Store.Part files, BlockArrays arrays, Watch watch) {
         this.world = world;
         this.torrent = torrent;
         this.files = files;
         this.watch = watch;
+        this.arrays = arrays;
         row = new TorrentRow(torrent);
+        reader = new BlockReader(torrent, files, row);
     }
 
     private void later(Runnable job, int bytes) {
@@ -142,6 +146,7 @@ final class TorrentDisk implements AutoCloseable {
                         hash(data);
                         gather(data);
                     } finally {
+                        arrays.giveBack(data.bytes());
                         done(data.length());
                     }
                 },
@@ -155,20 +160,20 @@ final class TorrentDisk implements AutoCloseable {
             gatheredAt = position;
         }
         if (gathered == null) {
-            gathered = new byte[TOGETHER_BYTES];
+            gathered = ByteBuffer.allocateDirect(TOGETHER_BYTES);
         }
-        System.arraycopy(data.bytes(), data.offset(), gathered, gatheredBytes, data.length());
+        gathered.put(gatheredBytes, data.bytes(), data.offset(), data.length());
         gatheredBytes += data.length();
     }
 
     private void writeGathered() {
-        byte[] blocks = gathered;
+        ByteBuffer blocks = gathered;
         long position = gatheredAt;
         int bytes = gatheredBytes;
         gatheredAt += bytes;
         gatheredBytes = 0;
         if (blocks != null) {
-            row.of(position, bytes, (at, offset, length) -> files.write(at, blocks, offset, length));
+            row.of(position, bytes, (at, offset, length) -> files.write(at, blocks.slice(offset, length)));
         }
     }
 
@@ -233,40 +238,14 @@ final class TorrentDisk implements AutoCloseable {
         row.of(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
     }
 
-    /**
-     * The messages that give blocks, one behind the other; null where they cannot be read.
-     *
-     * @param blocks of one piece, each beginning where the one before ends
-     * @param bytes of all of them
-     */
-    byte @Nullable [] data(List<WireMessage.Block> blocks, int bytes) {
-        int from = blocks.size() * WireCodec.DATA_HEAD_BYTES;
-        byte[] all = new byte[from + bytes];
-        WireMessage.Block first = blocks.getFirst();
-        try {
-            // Padding stays the zeros that a new array has.
-            row.of(
-                    (long) first.piece() * torrent.pieceBytes() + first.begin(),
-                    bytes,
-                    (at, offset, count) -> files.read(at, all, all.length - bytes + offset, count));
-        } catch (PeerException e) {
-            watch.broken(e);
-            return null;
-        }
-        // Read to the array's end, each block moves forward behind its head.
-        int to = 0;
-        for (WireMessage.Block block : blocks) {
-            WireCodec.head(all, to, block);
-            to += WireCodec.DATA_HEAD_BYTES;
-            System.arraycopy(all, from, all, to, block.length());
-            from += block.length();
-            to += block.length();
-        }
-        return all;
+    /** What reads blocks for others. */
+    BlockReader reader() {
+        return reader;
     }
 
     /** After all that was written before: the files take their names. */
     void finish(Consumer<String> where) {
+        later(arrays::clear, 0);
         later(() -> where.accept(files.finish()), 0);
     }
 

@@ -42,6 +42,11 @@ final class TorrentRow {
         }
     }
 
+    /** Whether some of these bytes are in no file. */
+    boolean hasPadding(long position, int length) {
+        return paddings.higherEntry(position).getValue().begin < position + length;
+    }
+
     /** Zeros where there is no file. */
     static void clear(byte[] into, int offset, int length) {
         Arrays.fill(into, offset, offset + length, (byte) 0);

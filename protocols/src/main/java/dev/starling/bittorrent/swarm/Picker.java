@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +24,13 @@ final class Picker {
     private final Map<Integer, Integer> shorter;
     private final int lastBytes;
     private final BitSet have;
+    private int had;
     private final int[] copies;
     private final Map<Integer, Begun> begun = new LinkedHashMap<>();
     /** Neither here nor begun. */
     private final BitSet missing = new BitSet();
+    /** How many of those there are with so many copies; none with no piece. */
+    private final TreeMap<Integer, Integer> missingByCopies = new TreeMap<>();
     /** Those that were wrong when several had given them, and are taken from one. */
     private final BitSet fromOne = new BitSet();
 
@@ -38,6 +42,8 @@ final class Picker {
         copies = new int[torrent.pieces()];
         missing.set(0, torrent.pieces());
         missing.andNot(have);
+        had = have.cardinality();
+        tally(0, missing.cardinality());
     }
 
     /** A piece of which some was asked for. */
@@ -75,7 +81,7 @@ final class Picker {
     }
 
     boolean complete() {
-        return have.cardinality() == copies.length;
+        return had == copies.length;
     }
 
     int pieces() {
@@ -92,7 +98,22 @@ final class Picker {
     }
 
     void count(int piece, int change) {
+        if (missing.get(piece)) {
+            tally(copies[piece], -1);
+            tally(copies[piece] + change, 1);
+        }
         copies[piece] += change;
+    }
+
+    private void tally(int withCopies, int change) {
+        missingByCopies.merge(withCopies, change, (before, more) -> before + more == 0 ? null : before + more);
+    }
+
+    private void setMissing(int piece, boolean now) {
+        if (missing.get(piece) != now) {
+            missing.set(piece, now);
+            tally(copies[piece], now ? 1 : -1);
+        }
     }
 
     /** What this partner is to give next. */
@@ -131,27 +152,37 @@ final class Picker {
         if (piece == NONE) {
             return shared;
         }
-        missing.clear(piece);
+        setMissing(piece, false);
         Begun made = new Begun(piece, Math.ceilDiv(bytesOf(piece), BLOCK_BYTES));
         begun.put(piece, made);
         return made;
     }
 
+    /** Goes round from a place that luck chooses, until it meets one of which none is rarer. */
     private int rarest(Partner partner, RandomGenerator random) {
-        boolean byLuck = have.cardinality() < FIRST;
+        // This partner has it, so there is a copy.
+        Integer least = missingByCopies.higherKey(0);
+        if (least == null) {
+            return NONE;
+        }
+        int enough = had < FIRST ? Integer.MAX_VALUE : least;
+        int start = random.nextInt(copies.length);
+        int behind = rarest(partner, start, copies.length, enough);
+        if (behind != NONE && copies[behind] <= enough) {
+            return behind;
+        }
+        int before = rarest(partner, 0, start, enough);
+        return behind == NONE || (before != NONE && copies[before] < copies[behind]) ? before : behind;
+    }
+
+    private int rarest(Partner partner, int from, int to, int enough) {
         int chosen = NONE;
-        int ties = 0;
-        for (int piece = missing.nextSetBit(0); piece >= 0; piece = missing.nextSetBit(piece + 1)) {
-            if (!partner.has.get(piece)) {
-                continue;
-            }
-            if (chosen == NONE || (!byLuck && copies[piece] < copies[chosen])) {
+        for (int piece = missing.nextSetBit(from); piece >= 0 && piece < to; piece = missing.nextSetBit(piece + 1)) {
+            if (partner.has.get(piece) && (chosen == NONE || copies[piece] < copies[chosen])) {
                 chosen = piece;
-                ties = 1;
-            } else if (byLuck || copies[piece] == copies[chosen]) {
-                // Each of those that are alike is equally likely in the end.
-                ties++;
-                chosen = random.nextInt(ties) == 0 ? piece : chosen;
+                if (copies[piece] <= enough) {
+                    break;
+                }
             }
         }
         return chosen;
@@ -239,13 +270,14 @@ final class Picker {
 
     void right(int piece) {
         begun.remove(piece);
+        had += have.get(piece) ? 0 : 1;
         have.set(piece);
     }
 
     /** Forgets what came of a piece; whether anything had. */
     boolean wrong(int piece) {
         Begun one = begun.remove(piece);
-        missing.set(piece);
+        setMissing(piece, true);
         fromOne.set(piece);
         return one != null;
     }

@@ -10,7 +10,7 @@ public sealed interface TorrentOutput {
     /** Read a block and send it; {@link TorrentInput.Served} says when it has left. */
     record Serve(int peer, WireMessage.Block block) implements TorrentOutput {}
 
-    /** Write a block that came. */
+    /** Write a block that came. The machine keeps nothing of its bytes. */
     record Write(WireMessage.Data data) implements TorrentOutput {}
 
     /** All of a piece has been written: is it right? */

@@ -44,7 +44,7 @@ public final class WireCodec {
             case WireMessage.Reject m -> block(REJECT, m.block());
             case WireMessage.Data m -> {
                 byte[] all = new byte[DATA_HEAD_BYTES + m.length()];
-                head(all, 0, new WireMessage.Block(m.piece(), m.begin(), m.length()));
+                head(ByteBuffer.wrap(all), new WireMessage.Block(m.piece(), m.begin(), m.length()));
                 System.arraycopy(m.bytes(), m.offset(), all, DATA_HEAD_BYTES, m.length());
                 yield all;
             }
@@ -61,9 +61,8 @@ public final class WireCodec {
     }
 
     /** Writes the {@link #DATA_HEAD_BYTES} that stand before the contents of a block. */
-    public static void head(byte[] into, int at, WireMessage.Block block) {
-        ByteBuffer.wrap(into, at, DATA_HEAD_BYTES)
-                .putInt(DATA_HEAD_BYTES - INT + block.length())
+    public static void head(ByteBuffer into, WireMessage.Block block) {
+        into.putInt(DATA_HEAD_BYTES - INT + block.length())
                 .put((byte) PIECE)
                 .putInt(block.piece())
                 .putInt(block.begin());

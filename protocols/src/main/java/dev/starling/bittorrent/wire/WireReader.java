@@ -3,6 +3,7 @@ package dev.starling.bittorrent.wire;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /** Cuts a stream into messages. The contents of a block are copied once. */
 public final class WireReader {
@@ -13,12 +14,22 @@ public final class WireReader {
 
     private static final int LENGTH_BYTES = Integer.BYTES;
 
+    private static final byte[] NOTHING = {};
+
+    private final IntFunction<byte[]> arrays;
     private int length;
     private int lengthBytes;
-    private byte[] body = {};
+    private byte[] body = NOTHING;
     private int filled;
 
-    public WireReader() {}
+    public WireReader() {
+        this(byte[]::new);
+    }
+
+    /** @param arrays gives one of that length, with any content; a {@link WireMessage.Data} has it afterwards */
+    public WireReader(IntFunction<byte[]> arrays) {
+        this.arrays = arrays;
+    }
 
     /**
      * Takes all of the bytes.
@@ -36,7 +47,7 @@ public final class WireReader {
                 if (length < 0 || length > BODY_BYTES_MAX) {
                     throw new IllegalArgumentException("a message of " + (length & 0xffffffffL) + " bytes");
                 }
-                body = new byte[Math.min(length, FIRST_BYTES)];
+                body = arrays.apply(Math.min(length, FIRST_BYTES));
                 filled = 0;
             }
             int count = Math.min(length - filled, data.remaining());
@@ -47,7 +58,7 @@ public final class WireReader {
             filled += count;
             if (filled == length) {
                 byte[] whole = body;
-                body = new byte[0];
+                body = NOTHING;
                 length = 0;
                 lengthBytes = 0;
                 to.accept(WireCodec.decode(whole));
