@@ -79,6 +79,29 @@ public abstract class LinkContract extends LinkGround {
     }
 
     @Test
+    void lent_bytes_keep_their_place_and_are_free_once_they_are_sent() {
+        Ends ends = connect();
+        byte[] all = noise(1, 1_000_020);
+        ByteBuffer lent =
+                ByteBuffer.allocateDirect(all.length).put(all).position(10).limit(all.length - 10);
+        ends.dialer()
+                .run(
+                        link -> {
+                            link.write(ByteBuffer.wrap(all, 0, 10));
+                            link.lend(lent);
+                            link.write(ByteBuffer.wrap(all, all.length - 10, 10));
+                            link.flush();
+                        },
+                        all.length);
+        await("all to have left", () -> ends.dialer().sent() == all.length);
+        assertThat(lent.hasRemaining()).isFalse();
+        lent.clear().put(new byte[all.length]);
+
+        await("all bytes", () -> ends.listener().received() == all.length);
+        assertThat(ends.listener().bytes()).isEqualTo(all);
+    }
+
+    @Test
     void what_is_written_waits_for_the_flush() {
         LinkDriver from = driver();
         LinkDriver to = driver();

@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -73,6 +74,15 @@ final class Outbox implements ChannelFutureListener, Runnable {
                 hand();
             }
         }
+    }
+
+    /** The bytes are a chunk of their own, where they are. */
+    void lend(ByteBuffer data) {
+        if (!finishing && data.hasRemaining()) {
+            hand();
+            hand(Unpooled.wrappedBuffer(data), data.remaining());
+        }
+        data.position(data.limit());
     }
 
     private ByteBuf tail(int wanted) {

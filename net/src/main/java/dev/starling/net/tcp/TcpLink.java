@@ -123,6 +123,16 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     }
 
     @Override
+    public final void lend(ByteBuffer data) {
+        // Other kinds frame and mask their chunks in place.
+        if (ending == null && data.isDirect() && kind() == LinkAddress.Kind.PLAIN) {
+            outbox.lend(data);
+        } else {
+            write(data);
+        }
+    }
+
+    @Override
     public final void flush() {
         if (ending == null) {
             outbox.flush();

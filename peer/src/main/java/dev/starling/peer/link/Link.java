@@ -25,6 +25,14 @@ public interface Link {
      */
     void write(ByteBuffer data);
 
+    /**
+     * As {@link #write}, and may spare the copy: the bytes stay as they are until {@link LinkHandler#sent} has told of them all, or the link
+     * is {@link LinkHandler#closed}. For long runs in a direct buffer.
+     */
+    default void lend(ByteBuffer data) {
+        write(data);
+    }
+
     /** Lets leave what was written. */
     void flush();
 

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  * into without a copy, and which are used again. From any thread.
  */
 final class BlockReader {
-    /** So many blocks are read together at most. */
-    static final int BLOCKS_MAX = 16;
+    /** So many blocks and bytes are read together at most. */
+    static final int BLOCKS_MAX = 64;
 
-    private static final int BUFFER_BYTES = TorrentDisk.TOGETHER_BYTES + BLOCKS_MAX * WireCodec.DATA_HEAD_BYTES;
+    static final int BYTES_MAX = 1 << 20;
+
+    private static final int BUFFER_BYTES = BYTES_MAX + BLOCKS_MAX * WireCodec.DATA_HEAD_BYTES;
     private static final int BUFFERS_MAX = 16;
     /** Less is not worth one of them. */
     private static final int LONG_BYTES = 32 << 10;
@@ -35,7 +37,7 @@ final class BlockReader {
     }
 
     /**
-     * The messages, one behind the other; to be given back.
+     * The messages, one behind the other; see {@link #release}.
      *
      * @param blocks of one piece, each beginning where the one before ends
      * @param bytes of all of them
@@ -69,10 +71,12 @@ final class BlockReader {
         return spare.pollLast();
     }
 
-    /** Its bytes have been taken. */
-    synchronized void giveBack(ByteBuffer messages) {
-        if (messages.isDirect()) {
-            spare.addLast(messages);
-        }
+    /** What is to be run when nobody needs the messages any more. It keeps none of the heap alive. */
+    Runnable release(ByteBuffer messages) {
+        return messages.isDirect() ? () -> giveBack(messages) : () -> {};
+    }
+
+    private synchronized void giveBack(ByteBuffer buffer) {
+        spare.addLast(buffer);
     }
 }

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One connection with a peer. Sends from any thread, in order; all else happens on the link's loop. */
@@ -61,11 +60,11 @@ final class PeerLink implements LinkHandler {
     /** Of contents a quarter of that is on its way at most; the rest is for whoever asks for much else, and reads it. */
     private static final long UNREAD_BYTES_MAX = 4 << 20;
 
-    /** Something to send; {@code contents} of it were asked for. */
-    private record Outgoing(ByteBuffer bytes, int contents, Consumer<ByteBuffer> taken) {}
+    /** Something to send, of which {@code contents} were asked for; {@code done} is run when the buffer is not needed any more. */
+    private record Leaving(int bytes, int contents, Runnable done) {}
 
-    /** The same, once the link has it. */
-    private record Leaving(int bytes, int contents) {}
+    /** The same with its bytes, until the link has them. */
+    private record Outgoing(ByteBuffer buffer, Leaving leaving) {}
 
     private final Link link;
     private final Owner owner;
@@ -121,22 +120,22 @@ final class PeerLink implements LinkHandler {
 
     /** The bytes are given away. */
     void send(byte[] bytes) {
-        send(ByteBuffer.wrap(bytes), 0, _ -> {});
+        send(ByteBuffer.wrap(bytes), 0, () -> {});
     }
 
     /**
      * Who lets too many bytes wait is not talked to any more.
      *
      * @param contents so many of them were asked for
-     * @param taken gets the buffer back, also where nothing is sent
+     * @param done run when the buffer is not needed any more, also where nothing is sent
      */
-    void send(ByteBuffer bytes, int contents, Consumer<ByteBuffer> taken) {
+    void send(ByteBuffer bytes, int contents, Runnable done) {
         if (unreadBytes.addAndGet(bytes.remaining()) > UNREAD_BYTES_MAX) {
-            taken.accept(bytes);
+            done.run();
             abort();
             return;
         }
-        outbox.add(new Outgoing(bytes, contents, taken));
+        outbox.add(new Outgoing(bytes, new Leaving(bytes.remaining(), contents, done)));
         if (scheduled.compareAndSet(false, true)) {
             link.loop().execute(this::flush);
         }
@@ -146,9 +145,12 @@ final class PeerLink implements LinkHandler {
         scheduled.set(false);
         boolean some = false;
         for (Outgoing next = outbox.poll(); next != null; next = outbox.poll()) {
-            leaving(new Leaving(next.bytes().remaining(), next.contents()));
-            link.write(disguised(next.bytes()));
-            next.taken().accept(next.bytes());
+            if (closed) {
+                next.leaving().done().run();
+                continue;
+            }
+            leaving(next.leaving());
+            link.lend(disguised(next.buffer()));
             some = true;
         }
         if (some) {
@@ -227,7 +229,7 @@ final class PeerLink implements LinkHandler {
                 link.write(ByteBuffer.wrap(answer));
                 link.flush();
                 unreadBytes.addAndGet(answer.length);
-                leaving(new Leaving(answer.length, 0));
+                leaving(new Leaving(answer.length, 0, () -> {}));
             }
             if (known.isDone()) {
                 plain(ByteBuffer.wrap(known.rest()));
@@ -287,7 +289,9 @@ final class PeerLink implements LinkHandler {
             left -= count;
             leftOfFirst -= count;
             if (leftOfFirst == 0) {
-                contents += leaving.removeFirst().contents();
+                Leaving gone = leaving.removeFirst();
+                gone.done().run();
+                contents += gone.contents();
                 leftOfFirst = leaving.isEmpty() ? 0 : leaving.getFirst().bytes();
             }
         }
@@ -304,6 +308,8 @@ final class PeerLink implements LinkHandler {
     @Override
     public void closed(String code, String reason) {
         closed = true;
+        leaving.forEach(lost -> lost.done().run());
+        leaving.clear();
         patience.at(Env.NEVER);
         if (swarm != null) {
             swarm.closed(this);

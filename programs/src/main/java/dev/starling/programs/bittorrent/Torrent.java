@@ -16,6 +16,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.programs.MachineRun;
 import dev.starling.transfer.Store;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -379,7 +380,8 @@ public final class Torrent implements AutoCloseable {
                 return false;
             }
             try {
-                to.send(files.reader().messages(together, bytes), bytes, files.reader()::giveBack);
+                ByteBuffer messages = files.reader().messages(together, bytes);
+                to.send(messages, bytes, files.reader().release(messages));
                 return true;
             } catch (PeerException unreadable) {
                 broken(unreadable);
@@ -404,7 +406,7 @@ public final class Torrent implements AutoCloseable {
             return taken.size() < BlockReader.BLOCKS_MAX
                     && next.piece() == last.piece()
                     && next.begin() == last.begin() + last.length()
-                    && next.begin() + next.length() - taken.getFirst().begin() <= TorrentDisk.TOGETHER_BYTES;
+                    && next.begin() + next.length() - taken.getFirst().begin() <= BlockReader.BYTES_MAX;
         }
     }
 

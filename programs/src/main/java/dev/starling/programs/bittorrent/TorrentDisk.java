@@ -26,8 +26,8 @@ final class TorrentDisk implements AutoCloseable {
 
     private static final long CAUGHT_UP_BYTES = 4 << 20;
     private static final int READ_BYTES = 1 << 20;
-    /** Blocks that follow each other go to the files and come from them together, up to so many bytes. */
-    static final int TOGETHER_BYTES = 256 << 10;
+    /** Blocks that follow each other go to the files together, up to so many bytes. */
+    private static final int TOGETHER_BYTES = 256 << 10;
 
     /** Told on the handler's thread. */
     interface Watch {

@@ -249,7 +249,7 @@ final class Trackers implements AutoCloseable {
     public void close() {
         Duration began = world.elapsed();
         // A "completed" that came after the goodbye would put us on the tracker's list again.
-        awaitLastWords(began.plus(FAREWELL.dividedBy(2)));
+        awaitLastWords(began.plus(Duration.ofNanos(FAREWELL.toNanos() / 2)));
         followed.values().forEach(one -> one.run().give(new Announcer.Input.Stop()));
         awaitLastWords(began.plus(FAREWELL));
         followed.values().forEach(one -> one.run().close());

@@ -45,7 +45,7 @@ final class Downloads {
     void ask(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
         int window = partner.slow ? 1 : Math.min(partner.window, partner.asksMax);
         // Several at a time, so that they leave together.
-        if (partner.choked || !partner.interested || partner.asked.size() > window - window / 8 - 1) {
+        if (partner.choked || !partner.interested || partner.asked.size() > window - window / 4 - 1) {
             return;
         }
         if (partner.asked.isEmpty()) {

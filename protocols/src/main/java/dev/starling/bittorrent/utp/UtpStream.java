@@ -34,6 +34,9 @@ final class UtpStream {
     private static final long PATIENCE_MIN_NS = 500 * MS;
     private static final int REPEATS_MAX = 6;
     private static final int SYNS_MAX = 3;
+    /** Of packets that are taken from the socket in one go, so many share an acknowledgement at most. */
+    private static final int UNACKED_MAX = 16;
+
     private static final int PASSED = 3;
     /** After so long, some routers forget who has talked with whom. */
     private static final long ALIVE_NS = 29_000 * MS;
@@ -99,6 +102,9 @@ final class UtpStream {
     private final ByteArrayOutputStream held = new ByteArrayOutputStream();
     private int unacked;
     private long ackNs = Env.NEVER;
+    /** The present moment while something is to be delivered: its tick comes behind the packets that wait in the socket. */
+    private long deliverNs = Env.NEVER;
+
     private int theirDelayUs;
 
     private UtpStream(int number, Endpoint with, int hears, int says) {
@@ -124,7 +130,7 @@ final class UtpStream {
     }
 
     long deadlineNs() {
-        return Math.min(aliveNs(), Math.min(againNs, ackNs));
+        return Math.min(Math.min(aliveNs(), deliverNs), Math.min(againNs, ackNs));
     }
 
     private long aliveNs() {
@@ -434,16 +440,18 @@ final class UtpStream {
             earlyCount--;
             ended |= ack == finSeq;
         }
-        deliver(env);
         unacked++;
-        if (ahead > 0 || unacked >= 2 || ended) {
+        if (ahead > 0 || unacked >= UNACKED_MAX || ended) {
+            deliver(env);
             acknowledge(env);
         } else {
-            ackNs = Math.min(ackNs, env.nowNs() + ACK_LATER_NS);
+            deliverNs = env.nowNs();
+            ackNs = Math.min(ackNs, env.nowNs() + (unacked == 1 ? ACK_LATER_NS : 0));
         }
     }
 
     private void deliver(Env<? super DatagramOutput<UtpNews>> env) {
+        deliverNs = Env.NEVER;
         if (reading && held.size() > 0) {
             tell(new UtpNews.Received(number, held.toByteArray()), env);
             held.reset();
@@ -468,6 +476,9 @@ final class UtpStream {
     // ---- time
 
     void tick(Env<? super DatagramOutput<UtpNews>> env) {
+        if (env.nowNs() >= deliverNs) {
+            deliver(env);
+        }
         if (env.nowNs() >= Math.min(ackNs, aliveNs())) {
             acknowledge(env);
         }

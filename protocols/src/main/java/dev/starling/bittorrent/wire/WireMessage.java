@@ -1,7 +1,6 @@
 package dev.starling.bittorrent.wire;
 
 import dev.starling.core.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /** What peers say. Numbers that stand for pieces and places are as they came: the receiver checks them. */
 public sealed interface WireMessage {
@@ -24,18 +23,7 @@ public sealed interface WireMessage {
     record AllOrNone(boolean all) implements WireMessage {}
 
     /** A part of a piece. */
-    record Block(int piece, int begin, int length) {
-        // Spelt out: a record's own go through method handles, which are slow until they are optimised.
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Block that && piece == that.piece && begin == that.begin && length == that.length;
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * (31 * piece + begin) + length;
-        }
-    }
+    record Block(int piece, int begin, int length) {}
 
     /** Give me this. */
     record Request(Block block) implements WireMessage {}

@@ -155,16 +155,46 @@ class TorrentMachineTest {
         Picker picker = new Picker(torrent(2, false), new BitSet());
         picker.wrong(0);
         picker.wrong(1);
-        Partner first = partnerWithTwoPieces(1);
+        Partner first = partnerWithTwoPieces(1, picker);
         for (int i = 0; i < 8; i++) {
             first.asked.add(picker.next(first, random).orElseThrow());
         }
         new Downloads(List.of(first), new Blame()).release(first, picker);
-        Partner second = partnerWithTwoPieces(2);
+        Partner second = partnerWithTwoPieces(2, picker);
 
         for (int i = 0; i < 8; i++) {
             assertThat(picker.next(second, random)).isPresent();
         }
+    }
+
+    @Test
+    void no_piece_is_begun_while_its_giver_has_a_rarer_one() {
+        BitSet begun = new BitSet();
+        begun.set(0, 4);
+        Picker picker = new Picker(torrent(200, false), begun);
+        Partner giver = partnerWithTwoPieces(1, picker);
+        int[] copies = new int[200];
+        for (int piece = 4; piece < copies.length; piece++) {
+            copies[piece] = random.nextInt(1, 6);
+            picker.count(piece, copies[piece]);
+            giver.has.set(piece, piece % 3 != 0);
+        }
+        List<Integer> rarities = new ArrayList<>();
+        for (int left = 4 * (giver.has.cardinality() - 2); left > 0; left--) {
+            Block next = picker.next(giver, random).orElseThrow();
+            giver.asked.add(next);
+            assertThat(giver.has.get(next.piece())).isTrue();
+            rarities.add(copies[next.piece()]);
+        }
+
+        assertThat(rarities).isSorted().contains(1, 5);
+        assertThat(picker.next(giver, random)).isEmpty();
+    }
+
+    private Partner partnerWithTwoPieces(int peer, Picker picker) {
+        picker.count(0, 1);
+        picker.count(1, 1);
+        return partnerWithTwoPieces(peer);
     }
 
     private Partner partnerWithTwoPieces(int peer) {

@@ -199,4 +199,23 @@ class UtpMachineTest {
         assertThat(a.closed).containsExactly("reset");
         assertThat(a.machine.deadlineNs()).isEqualTo(Env.NEVER);
     }
+
+    @Test
+    void packets_that_are_read_in_one_go_share_acknowledgements_and_none_waits() {
+        connect();
+        a.wish(new UtpWish.Write(1, new byte[1_000_000]));
+        run(nowNs + 4 * SECOND);
+        b.sent.clear();
+        b.received.reset();
+        a.wish(new UtpWish.Write(1, new byte[20 * 1_380]));
+        assertThat(line).hasSize(20);
+        for (int i = 0; i < 20; i++) {
+            b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
+        }
+        assertThat(b.sent).hasSize(1);
+
+        run(nowNs);
+        assertThat(b.sent).hasSize(2);
+        assertThat(b.received.size()).isEqualTo(20 * 1_380);
+    }
 }
