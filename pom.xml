@@ -30,6 +30,7 @@
     <module>cluster</module>
     <module>testbed</module>
     <module>third-party/picocli</module>
+    <module>prelink</module>
     <module>apps</module>
     <module>dist</module>
     <module>evidence/arch</module>

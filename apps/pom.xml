@@ -12,6 +12,8 @@
     <!-- Maven knows it in the project only. -->
     <began>${maven.build.timestamp}</began>
     <starling.lib>${project.build.directory}/starling/lib</starling.lib>
+    <!-- That of the toolchain, where Maven runs on an older Java. -->
+    <starling.java>java</starling.java>
   </properties>
   <dependencies>
     <dependency>
@@ -56,6 +58,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- For the build alone. -->
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-prelink</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <resources>
@@ -92,9 +101,37 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>prelink</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${starling.java}</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>dev.starling:starling-prelink</dependency>
+                </classpath>
+                <argument>dev.starling.prelink.Prelink</argument>
+                <argument>${starling.lib}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!--
           BouncyCastle's jar is signed for use as a JCE provider, which we do not do. A JVM checks the signature of 7 MB
-          before it loads the first class, about 190 ms, and keeps no class of a signed jar in its AOT cache.
+          before it loads the first class, about 190 ms, and keeps no class of a signed jar in its AOT cache. The provider
+          and the post-quantum algorithms go, too: they are two thirds of an index that every start reads.
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -128,9 +165,9 @@
                 <property name="bcprov" value="bcprov-jdk18on-${bouncycastle.version}.jar"/>
                 <move file="${starling.lib}/${bcprov}" tofile="${project.build.directory}/${bcprov}"/>
                 <jar destfile="${starling.lib}/${bcprov}" filesetmanifest="skip">
-                  <zipfileset src="${project.build.directory}/${bcprov}" excludes="META-INF/*.SF META-INF/*.RSA"/>
+                  <zipfileset src="${project.build.directory}/${bcprov}" excludes="META-INF/*.SF META-INF/*.RSA META-INF/services/ META-INF/versions/ org/bouncycastle/jcajce/ org/bouncycastle/jce/ org/bouncycastle/pqc/ org/bouncycastle/x509/"/>
                   <manifest>
-                    <attribute name="Multi-Release" value="true"/>
+                    <attribute name="Automatic-Module-Name" value="org.bouncycastle.provider"/>
                   </manifest>
                 </jar>
                 <!-- All jars are there, of sources as old as the beginning of the build: the launcher needs no other. -->
@@ -153,4 +190,15 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>own-java</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <starling.java>${java.home}/bin/java</starling.java>
+      </properties>
+    </profile>
+  </profiles>
 </project>

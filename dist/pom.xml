@@ -47,6 +47,11 @@
                 <copy todir="${starling.home}/lib" preservelastmodified="true">
                   <fileset dir="${project.basedir}/../apps/target/starling/lib"/>
                 </copy>
+                <!-- By which the launcher tells the recordings of two builds apart. -->
+                <checksum algorithm="SHA-256" totalproperty="jars" todir="${project.build.directory}/checksums" forceoverwrite="true">
+                  <fileset dir="${starling.home}/lib" includes="*.jar"/>
+                </checksum>
+                <echo file="${starling.home}/lib/checksum" message="${jars}"/>
                 <chmod file="${starling.home}/starling" perm="755"/>
                 <mkdir dir="${starling.home}/completions"/>
                 <exec executable="${starling.home}/starling" failonerror="true">

@@ -22,6 +22,8 @@ public final class Starling {
     public static void main(String[] args) throws IOException {
         // picocli would open every jar to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
+        // Times have converters of our own; picocli's would set up the JDK's calendars and databases.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run();

@@ -51,8 +51,11 @@ final class Training {
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
     private static final Pattern TEXT = Pattern.compile("\"(text)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
+    private static final Pattern INVITATION = Pattern.compile("--bootstrap (/ip4/\\S+)\\s");
     /** Enough for the compilers to have seen all that bulk needs. */
-    private static final String BULK = "64MiB";
+    private static final String BULK = "128MiB";
+
+    private static final String LITTLE = "4MiB";
 
     private static final int BULK_BYTES = 64 << 20;
     private static final int LETTER_BYTES = 1 << 16;
@@ -61,30 +64,50 @@ final class Training {
 
     private Training() {}
 
-    /**
-     * Goes through everything, or with {@code -Dstarling.train=texts} through what needs no peers, with {@code ping} through
-     * what a ping needs.
-     */
+    /** Goes through the kind of work that {@code -Dstarling.train} names: one for each of the launcher's recordings. */
     static void run() {
         Training training = new Training();
         String part = System.getProperty("starling.train", "");
         try {
-            if (part.equals("ping")) {
-                training.ping();
-                return;
-            }
-
-            training.texts();
-            if (!part.equals("texts")) {
-                training.relay();
-                training.hosts();
-                training.codes();
-                training.torrents();
+            switch (part) {
+                case "texts" -> training.texts();
+                case "ping" -> training.ping();
+                case "streams" -> training.hosts(BULK);
+                case "files" -> training.files();
+                default -> training.others();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException noRoom) {
             // What could not be gone through stays untrained.
+        }
+    }
+
+    private void files() throws InterruptedException, IOException {
+        codes();
+        torrents();
+    }
+
+    /** What has no recording of its own. */
+    private void others() throws InterruptedException {
+        texts();
+        relay();
+        hosts(LITTLE);
+        rooms();
+        command("", "testbed", "--once", "--no-page", "--peers", "4", "--json");
+        command("", "testbed", "--once", "--no-page", "--peers", "4", "--simulated");
+        command("", "simulate", "gossip", "--peers", "100");
+    }
+
+    /** A line in a topic, and one in a room. */
+    private void rooms() throws InterruptedException {
+        for (String kind : List.of("topic", "chat")) {
+            List<Thread> threads = new ArrayList<>();
+            for (String address :
+                    said(background(threads, kind, "room", "--listen", "/ip4/127.0.0.1/tcp/0"), INVITATION)) {
+                command("hello\n", kind, "room", "--bootstrap", address, "--timeout", "2s");
+            }
+            end(threads);
         }
     }
 
@@ -128,7 +151,7 @@ final class Training {
     }
 
     /** A libp2p host, and each command that talks to one. */
-    private void hosts() throws InterruptedException {
+    private void hosts(String bulk) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         String tcp = "/ip4/127.0.0.1/tcp/0";
         List<String> addresses = said(
@@ -141,7 +164,7 @@ final class Training {
             command("hello", "call", address, "/echo/1.0.0");
         }
         for (String security : addresses.isEmpty() ? List.<String>of() : List.of("noise", "tls")) {
-            command("", "perf", addresses.getFirst(), "--upload", BULK, "--download", BULK, "--security", security);
+            command("", "perf", addresses.getFirst(), "--upload", bulk, "--download", bulk, "--security", security);
         }
         end(threads);
     }
@@ -243,7 +266,7 @@ final class Training {
 
     private Shell shell(String input, OutputStream out) {
         InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-        return new Shell(in, out, OutputStream.nullOutputStream(), Map.of(), false, false, new StoppableWorlds());
+        return new Shell(in, out, out, Map.of(), false, false, new StoppableWorlds());
     }
 
     /** The real ones, with stops for Ctrl-C. */

@@ -28,6 +28,7 @@ final class HeadStart {
         } finally {
             sockets.complete(true);
         }
+        Identity.generate(new SecureRandom());
         byte[] sealed = new byte[ChaCha20Poly1305.TAG_BYTES];
         new ChaCha20Poly1305(new byte[ChaCha20Poly1305.KEY_BYTES]).seal(0, new byte[0], sealed, 0, 0, sealed, 0);
     }

@@ -1,0 +1,76 @@
+package dev.starling.prelink;
+
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Turns the dynamic calls of one class, as far as their code is known, into calls of private methods that it gets for that. */
+final class PlainCalls {
+    private static final int FLAGS = ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
+
+    private record Added(String name, MethodTypeDesc type, Consumer<CodeBuilder> body) {}
+
+    private final ClassModel model;
+    private final List<Added> added = new ArrayList<>();
+
+    private PlainCalls(ClassModel model) {
+        this.model = model;
+    }
+
+    /** The class without those calls; as it is where it has none, so that a second time changes nothing. */
+    static byte[] in(ClassFile classes, byte[] original) {
+        ClassModel model = classes.parse(original);
+        if (model.methods().stream().noneMatch(PlainCalls::hasKnownCall)) {
+            return original;
+        }
+        PlainCalls calls = new PlainCalls(model);
+        return classes.transformClass(
+                model,
+                ClassTransform.transformingMethodBodies(PlainCalls::hasKnownCall, calls::replace)
+                        .andThen(ClassTransform.endHandler(calls::addMethods)));
+    }
+
+    private static boolean hasKnownCall(MethodModel method) {
+        return method.code().stream()
+                .flatMap(code -> code.elementStream())
+                .anyMatch(element -> element instanceof InvokeDynamicInstruction call
+                        && body(call).isPresent());
+    }
+
+    private static Optional<Consumer<CodeBuilder>> body(InvokeDynamicInstruction call) {
+        return TypeSwitches.body(call).or(() -> RecordMethods.body(call));
+    }
+
+    private void replace(CodeBuilder code, CodeElement element) {
+        if (element instanceof InvokeDynamicInstruction call) {
+            body(call).ifPresentOrElse(body -> callPlainly(code, call, body), () -> code.with(call));
+        } else {
+            code.with(element);
+        }
+    }
+
+    private void callPlainly(CodeBuilder code, InvokeDynamicInstruction call, Consumer<CodeBuilder> body) {
+        Added method = new Added(call.name().stringValue() + "$" + added.size(), call.typeSymbol(), body);
+        added.add(method);
+        code.invokestatic(
+                model.thisClass().asSymbol(),
+                method.name(),
+                method.type(),
+                model.flags().has(AccessFlag.INTERFACE));
+    }
+
+    private void addMethods(ClassBuilder builder) {
+        added.forEach(method -> builder.withMethodBody(method.name(), method.type(), FLAGS, method.body()));
+    }
+}
