@@ -1,4 +1,5 @@
 /** The real world: UDP and TCP sockets, the wall clock, threads, and the state folder. */
+@SuppressWarnings("module") // whom it exports to is built later
 module dev.starling.net {
     requires static transitive org.jspecify;
     requires transitive dev.starling.peer;
@@ -17,6 +18,7 @@ module dev.starling.net {
 
     exports dev.starling.net;
     exports dev.starling.net.files;
-    exports dev.starling.net.page;
+    exports dev.starling.net.page to
+            dev.starling.apps;
     exports dev.starling.net.web;
 }

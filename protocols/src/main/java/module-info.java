@@ -6,14 +6,19 @@ module dev.starling.protocols {
     requires java.xml;
     requires tools.jackson.core;
 
-    exports dev.starling.autonat;
+    exports dev.starling.autonat to
+            dev.starling.peer;
     exports dev.starling.bittorrent;
-    exports dev.starling.bittorrent.dht;
+    exports dev.starling.bittorrent.dht to
+            dev.starling.programs;
     exports dev.starling.bittorrent.swarm;
-    exports dev.starling.bittorrent.tracker;
-    exports dev.starling.bittorrent.utp;
+    exports dev.starling.bittorrent.tracker to
+            dev.starling.programs;
+    exports dev.starling.bittorrent.utp to
+            dev.starling.programs;
     exports dev.starling.bittorrent.wire;
-    exports dev.starling.dcutr;
+    exports dev.starling.dcutr to
+            dev.starling.peer;
     exports dev.starling.discovery;
     exports dev.starling.document;
     exports dev.starling.document.wire;
@@ -27,7 +32,8 @@ module dev.starling.protocols {
     exports dev.starling.kad.wire;
     exports dev.starling.mux;
     exports dev.starling.nat;
-    exports dev.starling.path;
+    exports dev.starling.path to
+            dev.starling.peer;
     exports dev.starling.peerstore;
     exports dev.starling.ping;
     exports dev.starling.relay;

@@ -7,13 +7,13 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvent;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 
 /** The rules, each for a house below a root package, so that they can be tried on a house that breaks them. */
 final class Rules {
@@ -202,39 +203,31 @@ final class Rules {
     }
 
     /**
-     * Packages around a circle that was released: what applications set and what worlds implement name each other in their signatures,
-     * and what came since belongs to one of the two sides. Each group counts as one package, so that the circle grows no further.
+     * The classes that close a circle, with the packages that they may name. Released signatures hold them where they are: what
+     * applications use and what worlds implement name each other (docs/adr/0026). No other class may follow them.
      */
-    private static final Map<String, String> RELEASED_TOGETHER = Map.of(
-            "peer.host", "peer",
-            "peer.link", "peer",
-            "peer.protocol", "peer",
-            "peer.srp", "peer",
-            "peer.streams", "peer",
-            "testbed.check", "testbed",
-            "testbed.live", "testbed");
+    private static final Map<String, Set<String>> AGAINST_THE_DIRECTION = Map.of(
+            "peer.PeerOptions", Set.of("peer.protocol"),
+            "peer.Pending", Set.of("peer.host"),
+            "peer.World", Set.of("peer.link"),
+            "peer.host.PeerHost", Set.of("peer.srp"),
+            "peer.host.StarlingPeer", Set.of("peer.srp", "peer.streams"),
+            "testbed.check.CutsHold", Set.of("testbed.live"));
 
     /** No package depends on another one that depends on it, also inside a room. */
     static ArchRule noCirclesOfPackages(String root) {
-        return slices().assignedFrom(new SliceAssignment() {
-                    @Override
-                    public SliceIdentifier getIdentifierOf(JavaClass type) {
-                        if (!type.getPackageName().startsWith(root + ".")) {
-                            return SliceIdentifier.ignore();
-                        }
-                        String name = type.getPackageName().substring(root.length() + 1);
-                        return SliceIdentifier.of(RELEASED_TOGETHER.getOrDefault(name, name));
-                    }
-
-                    @Override
-                    public String getDescription() {
-                        return "packages";
-                    }
-                })
+        SliceRule rule = slices().matching(root + ".(**)")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(root + LABORATORY, root + RELEASED_PROGRESS)
-                .allowEmptyShould(true);
+                .ignoreDependency(root + LABORATORY, root + RELEASED_PROGRESS);
+        for (Map.Entry<String, Set<String>> excused : AGAINST_THE_DIRECTION.entrySet()) {
+            for (String target : excused.getValue()) {
+                rule = rule.ignoreDependency(
+                        HasName.Predicates.nameMatching(Pattern.quote(root + "." + excused.getKey()) + "(\\$.*)?"),
+                        JavaClass.Predicates.resideInAPackage(root + "." + target));
+            }
+        }
+        return rule.allowEmptyShould(true);
     }
 
     private static ArchRule inRooms(Set<Room> rooms, String root, String what, Check check) {
