@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Who is in a room, through whom, and of whom something new is to be told. */
@@ -35,6 +36,8 @@ final class Presences {
         Voice voice;
         Bytes glimpse = Bytes.EMPTY;
         long goneNs;
+        /** Until when the word of another peer holds. */
+        long vouchedUntilNs;
 
         Presence(Voice voice) {
             this.voice = voice;
@@ -101,8 +104,25 @@ final class Presences {
 
     /** Somebody has gone, and with him all who were here through him. */
     void gone(Voice voice, long nowNs) {
+        end(presence -> presence.voice == voice, nowNs);
+    }
+
+    /** A peer has named a client: if it is his, it stays so long. */
+    void vouched(long client, Voice.Member by, long untilNs) {
+        Presence presence = all.get(client);
+        if (presence != null && presence.voice == by) {
+            presence.vouchedUntilNs = untilNs;
+        }
+    }
+
+    /** A departure is said once, and may be lost: whom his peer names no more is gone. */
+    void expire(long nowNs) {
+        end(presence -> presence.voice instanceof Voice.Member && nowNs >= presence.vouchedUntilNs, nowNs);
+    }
+
+    private void end(Predicate<Presence> isGone, long nowNs) {
         all.forEach((client, presence) -> {
-            if (presence.voice == voice && presence.json != null) {
+            if (presence.json != null && isGone.test(presence)) {
                 presence.json = null;
                 presence.goneNs = nowNs;
                 presence.glimpse = Bytes.EMPTY;

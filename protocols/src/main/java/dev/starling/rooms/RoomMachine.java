@@ -369,12 +369,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             gone(member, env.nowNs());
             return;
         }
-        member.silentFromNs = env.nowNs() + Math.min(word.silenceMs(), 600_000) * 1_000_000;
+        long silenceNs = Math.min(word.silenceMs(), 600_000) * 1_000_000;
+        member.silentFromNs = env.nowNs() + silenceNs;
         for (ClientState state : word.states()) {
             if (state.json() == null && presences.isOurs(state.client()) && presences.voice(state.client()) != null) {
                 contradicted(state, env);
             } else {
                 Presences.Taken taken = presences.take(state, member, env.nowNs());
+                presences.vouched(state.client(), member, env.nowNs() + 2 * silenceNs);
                 answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
             }
         }
@@ -440,6 +442,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         settle(env);
         if (now >= wordNs) {
             publishing = 0;
+            presences.expire(now);
             presences.forget(now);
             List<Long> ours = presences.ours();
             boolean somebody = !ours.isEmpty() || !doors.isEmpty();

@@ -434,4 +434,14 @@ class RoomMachineTest {
         assertThat(refused()).containsExactly(RoomRefusal.MALFORMED);
         assertThat(room.visitors()).isOne();
     }
+
+    @Test
+    void whom_his_peer_names_no_more_is_gone_though_his_departure_was_lost() {
+        heard(5_000, new ClientState(30, 1, "{}"), new ClientState(40, 1, "{}"));
+        for (int i = 0; i < 6; i++) {
+            nowNs += 2 * SECOND;
+            heard(5_000, new ClientState(40, 1, "{}"));
+        }
+        assertThat(room.shown()).containsOnlyKeys(40L);
+    }
 }
