@@ -223,6 +223,18 @@ await check("cursors on a page of somebody else's, if its site is allowed", asyn
   equal(first.notes.includes(`--origin ${eve.origin} allows it`), true, 'it is said')
 })
 
+await check('a page that writes too much is told so, and asked for no password', async () => {
+  const [first] = await peers(1, 'den')
+  const ann = await page(first.url)
+  await until('she is in', () => ann.evaluate(() => starlingRoom.connected))
+  await ann.evaluate(async () => {
+    const doc = await starlingRoom.document()
+    for (const key of ['a', 'b']) doc.getMap('files').set(key, new Uint8Array(9 << 20))
+  })
+  await until('it is said', async () => (await ann.textContent('#status')).includes('full length'))
+  equal(await ann.locator('#locked[open]').count(), 0, 'dialogs')
+})
+
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {
   const PAGES = 20, MOVES = 30, EVERY_MS = 100
   const serving = await peers(5, 'crowd')

@@ -66,6 +66,15 @@ public final class Updates {
         return new Parts(Union.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
     }
 
+    /** How many bytes of an update in format 1 write something that a document lacks; deletions are none of them. */
+    public static int newBytes(byte[] update, Document document) {
+        StructReader in = StructReader.format1(update);
+        in.in().allow(document.weightMax());
+        Map<Long, Long> known = Document.readVector(new ByteReader(document.stateVector()));
+        Map<Replica, List<Struct>> news = Union.after(Structs.read(in, new Store(0)), known);
+        return news.isEmpty() ? 0 : new Parts(news, new Ranges()).write(StructWriter.format1()).length;
+    }
+
     /** What an update in format 1 writes, without what it deletes. */
     public static byte[] withoutDeletions(byte[] update) {
         return new Parts(Structs.read(StructReader.format1(update), new Store(0)), new Ranges())

@@ -53,13 +53,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private static final int MEMBERS_MAX = 2_000;
     private static final int DOORS_SEEN_MAX = 1_000;
     private static final long RENEWAL_NS = 15_000_000_000L;
-    private static final long MEASURE_NS = 1_000_000_000L;
 
     private record Edit(byte[] update, @Nullable Object origin) {}
 
     private final Document document;
     private final RoomConfig config;
     private final Presences presences;
+    private final LengthLimit limit;
     private final Map<Long, Visitor> visitors = new LinkedHashMap<>();
     private final SortedMap<PeerId, Member> members = new TreeMap<>();
     private final SortedMap<PeerId, Taker> neighbours = new TreeMap<>();
@@ -76,19 +76,16 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     /** Whether what a browser has written may free what others wrote and had to wait: then he lacks that. */
     private boolean releasing;
 
-    private long documentBytes;
-    private long measuredNs = Env.NEVER;
-
     /** A room that nobody has entered yet; changes of the document that others make reach its visitors from now on. */
     public RoomMachine(Document document, RoomConfig config) {
         this.document = document;
         this.config = config;
         presences = new Presences(config.clientsMax());
+        limit = new LengthLimit(document, config.documentBytesMax());
         document.onUpdate((update, origin) -> {
             if (!visitors.isEmpty()) {
                 edits.add(new Edit(update, releasing ? null : origin));
             }
-            documentBytes += update.length;
         });
     }
 
@@ -231,7 +228,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void sync(Visitor from, Bytes message, Env<? super RoomOutput> env) {
         boolean writes = !message.isEmpty() && message.at(0) != 0;
         from.answered |= writes;
-        if (writes && !hasRoom(message.length(), env.nowNs())) {
+        if (writes && !limit.takes(message)) {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
             dismiss(from, TOO_LONG, "the document has its full length of " + config.documentBytesMax() + " bytes", env);
             return;
@@ -243,16 +240,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         } finally {
             releasing = false;
         }
-    }
-
-    /** Updates are added up; only when that is too much the document is measured, and not for everybody who asks for it. */
-    private boolean hasRoom(int more, long nowNs) {
-        boolean unsure = measuredNs == Env.NEVER || documentBytes + more > config.documentBytesMax();
-        if (unsure && (measuredNs == Env.NEVER || nowNs - measuredNs >= MEASURE_NS)) {
-            measuredNs = nowNs;
-            documentBytes = document.state().length;
-        }
-        return documentBytes + more <= config.documentBytesMax();
     }
 
     /** A browser tells of itself, and repeats what it has heard of others. */

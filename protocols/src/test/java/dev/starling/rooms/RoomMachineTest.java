@@ -444,4 +444,30 @@ class RoomMachineTest {
         }
         assertThat(room.shown()).containsOnlyKeys(40L);
     }
+
+    @Test
+    void what_the_document_has_already_needs_no_room() {
+        room = new RoomMachine(document, RoomConfig.DEFAULT.documentBytesMax(1600));
+        Document theirs = new Document(10);
+        theirs.text("t").insert(0, "x".repeat(900));
+        give(new RoomInput.Entered(1));
+        writes(1, theirs.state());
+        theirs.text("t").insert(900, "!");
+        writes(1, theirs.state());
+        assertThat(document.text("t").length()).isEqualTo(901);
+    }
+
+    @Test
+    void a_full_document_takes_greetings_and_deletions_and_then_has_room_at_once() {
+        document.text("t").insert(0, "x".repeat(200));
+        room = new RoomMachine(document, RoomConfig.DEFAULT.documentBytesMax(100));
+        Document theirs = new Document(10);
+        theirs.apply(document.state());
+        theirs.onUpdate((update, origin) -> writes(1, update));
+        give(new RoomInput.Entered(1));
+        say(1, "00 01 02 0000");
+        theirs.text("t").delete(0, 200);
+        theirs.text("t").insert(0, "anew");
+        assertThat(document.text("t")).hasToString("anew");
+    }
 }

@@ -25,6 +25,7 @@ room.addEventListener('people', people)
 people()
 $('name').addEventListener('change', () => rename(room, $('name').value.trim()))
 
+const FORBIDDEN = 4403
 let waiting = 0
 room.addEventListener('status', () => {
   clearTimeout(waiting)
@@ -32,9 +33,14 @@ room.addEventListener('status', () => {
   if (room.connected) $('status').textContent = ''
   else waiting = setTimeout(() => { $('status').textContent = 'Nobody answers. Trying again; what you write meanwhile is kept.' }, 1000)
 })
-room.addEventListener('refused', ({ detail }) => {
-  $('status').textContent = detail || 'Not let in.'
-  $('locked').showModal()
+room.addEventListener('refused', ({ detail: { code, reason } }) => {
+  clearTimeout(waiting)
+  if (code === FORBIDDEN) {
+    $('status').textContent = reason || 'Not let in.'
+    $('locked').showModal()
+  } else {
+    $('status').textContent = `Not shared any more: ${reason}. Copy what you wrote last, and load the page anew.`
+  }
 })
 $('open').addEventListener('submit', event => {
   event.preventDefault()

@@ -133,7 +133,7 @@ export class Room extends EventTarget {
       if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
     }
     if (code >= 4400 && code < 4500) {
-      this.#tell('refused', reason)
+      this.#tell('refused', { code, reason })
       return
     }
     // The next one, which is there already: the others in the room should not see us go.
