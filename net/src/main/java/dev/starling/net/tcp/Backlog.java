@@ -63,7 +63,7 @@ public final class Backlog {
         }
     }
 
-    /** A message that is still coming has so many bytes more, or less. */
+    /** So many bytes more, or less, that nobody shares, as those of a message that is still coming. */
     void hold(int bytes) {
         synchronized (shared) {
             all += bytes;

@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection of a browser: one request for something to read, or for a WebSocket of whole messages. A thread that may wait reads it, first
@@ -23,6 +24,9 @@ import java.util.Optional;
 public final class WebConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
     private static final int WRITE_BYTES = 64 << 10;
+    /** The memory that a waiting frame takes beside its payload. */
+    private static final int FRAME_BYTES = 48;
+
     private static final int TRY_LATER = 1013;
     /** Once this side has said its Close the other has so long to say its own. */
     private static final int CLOSE_MS_MAX = 1_000;
@@ -86,6 +90,8 @@ public final class WebConnection implements AutoCloseable {
     private final Object lock = new Object();
 
     private final Deque<Frame> waiting = new ArrayDeque<>();
+    /** The latest ping alone is answered (RFC 6455, 5.5.3). */
+    private @Nullable Frame pong;
     /** Waiting, being written and half received. */
     private int held;
 
@@ -199,7 +205,7 @@ public final class WebConnection implements AutoCloseable {
     /** Puts pieces together. */
     private final class Collected implements FrameReader.Sink {
         private final Messages messages;
-        private final ByteArrayOutputStream message = new ByteArrayOutputStream();
+        private ByteArrayOutputStream message = new ByteArrayOutputStream();
         private boolean over;
 
         Collected(Messages messages) {
@@ -226,7 +232,8 @@ public final class WebConnection implements AutoCloseable {
             }
             byte[] whole = message.toByteArray();
             held(-whole.length);
-            message.reset();
+            // One that is used again stays as large as its longest message, which no limit counts.
+            message = new ByteArrayOutputStream();
             if (text) {
                 messages.text(new String(whole, StandardCharsets.UTF_8));
             } else {
@@ -236,7 +243,10 @@ public final class WebConnection implements AutoCloseable {
 
         @Override
         public void ping(byte[] payload) {
-            put(new Frame(FrameHead.PONG, payload));
+            synchronized (lock) {
+                pong = new Frame(FrameHead.PONG, payload);
+                lock.notifyAll();
+            }
         }
 
         @Override
@@ -330,12 +340,14 @@ public final class WebConnection implements AutoCloseable {
     }
 
     private void hold(Frame frame) {
-        held += frame.payload.length;
+        held += FRAME_BYTES + frame.payload.length;
+        backlog.hold(FRAME_BYTES);
         backlog.hold(frame.payload);
     }
 
     private void release(Frame frame) {
-        held -= frame.payload.length;
+        held -= FRAME_BYTES + frame.payload.length;
+        backlog.hold(-FRAME_BYTES);
         backlog.release(frame.payload);
     }
 
@@ -358,11 +370,17 @@ public final class WebConnection implements AutoCloseable {
         while (!last) {
             List<Frame> some = new ArrayList<>();
             synchronized (lock) {
-                while (waiting.isEmpty() && !closed) {
+                while (waiting.isEmpty() && pong == null && !closed) {
                     lock.wait();
                 }
                 if (closed) {
                     return;
+                }
+                Frame answer = pong;
+                if (answer != null) {
+                    pong = null;
+                    hold(answer);
+                    some.add(answer);
                 }
                 for (int bytes = 0; !waiting.isEmpty() && bytes < WRITE_BYTES; ) {
                     Frame frame = waiting.remove();

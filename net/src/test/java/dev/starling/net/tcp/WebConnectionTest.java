@@ -1,0 +1,90 @@
+package dev.starling.net.tcp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a browser's connection holds and writes, without a network. */
+class WebConnectionTest {
+    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+
+    private WebConnection reading(byte[] input) {
+        Socket socket = new Socket() {
+            @Override
+            public InputStream getInputStream() {
+                return new ByteArrayInputStream(input);
+            }
+
+            @Override
+            public OutputStream getOutputStream() {
+                return written;
+            }
+
+            @Override
+            public void shutdownOutput() {}
+        };
+        return new WebConnection(socket, 64 << 20, new Backlog(1 << 20, 1 << 30));
+    }
+
+    private record AtText(Runnable then) implements WebConnection.Messages {
+        @Override
+        public void binary(byte[] message) {}
+
+        @Override
+        public void text(String message) {
+            then.run();
+        }
+    }
+
+    /** All frames that it writes, as hexadecimal text. */
+    private String frames(WebConnection connection) throws Exception {
+        connection.dismiss(1000, "");
+        connection.write();
+        return HexFormat.of().formatHex(written.toByteArray()).split("0d0a0d0a", 2)[1];
+    }
+
+    @Test
+    void of_pings_that_wait_the_latest_alone_is_answered() throws Exception {
+        try (WebConnection connection = reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
+            connection.messages(new AtText(() -> {}), 1000);
+            assertThat(frames(connection)).isEqualTo("8a0107" + "880203e8");
+        }
+    }
+
+    @Test
+    void empty_messages_that_wait_count_too() throws Exception {
+        try (WebConnection connection = reading(new byte[0])) {
+            for (int i = 0; i < 30_000; i++) {
+                connection.send("");
+            }
+            assertThat(connection.isLeftBehind()).isTrue();
+        }
+    }
+
+    @Test
+    void the_memory_of_a_long_message_is_given_back() throws Exception {
+        int length = 32 << 20;
+        byte[] text = HexFormat.of().parseHex("81810000000078");
+        ByteBuffer input = ByteBuffer.allocate(length + 14 + 2 * text.length);
+        input.put(text).putShort((short) 0x82ff).putLong(length).put(input.capacity() - text.length, text);
+        List<Long> used = new ArrayList<>();
+        try (WebConnection connection = reading(input.array())) {
+            connection.messages(new AtText(() -> used.add(usedBytes())), 1000);
+        }
+        assertThat(used.get(1) - used.get(0)).isLessThan(length / 2);
+    }
+
+    private static long usedBytes() {
+        System.gc();
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+}
