@@ -4,7 +4,7 @@ import { build } from 'esbuild'
 import WebSocket from 'ws'
 import { WebsocketProvider } from 'y-websocket'
 import * as Y from 'yjs'
-import { atEnd, check, complaints, equal, finish, page, peers, site, sleep, starling, until } from './tools.mjs'
+import { atEnd, check, complaints, equal, finish, page, peers, proxy, site, sleep, starling, until } from './tools.mjs'
 
 const HOSTILE = '<img src=x onerror="window.ran=1"><script>window.ran=1</script>'
 const people = one => one.evaluate(() => starlingRoom.people.size)
@@ -144,6 +144,8 @@ await check('cursor-chat, a provider from npm, the page and a terminal in one ro
     await ann.mouse.move(100 + Math.random() * 300, 100 + Math.random() * 300)
     return ben.evaluate(() => document.querySelectorAll('#cursor-chat-layer .cursor').length === 1)
   })
+  await ann.evaluate(() => { doc.getText('long').insert(0, 'x'.repeat(100_000)) })
+  await until('a provider joins pieces', () => ben.evaluate(() => doc.getText('long').length === 100_000))
   await cas.evaluate(() => starlingRoom.say('kept'))
   const chat = starling('chat', 'hall', '--bootstrap', second.peer)
   await chat.event('message', line => line.text === 'kept')
@@ -233,6 +235,19 @@ await check('a page that writes too much is told so, and asked for no password',
   })
   await until('it is said', async () => (await ann.textContent('#status')).includes('full length'))
   equal(await ann.locator('#locked[open]').count(), 0, 'dialogs')
+})
+
+await check('a long document comes and goes over a slow link', async () => {
+  const [first] = await peers(1, 'den')
+  const slow = `http://127.0.0.1:${(await proxy({ to: first.port, bytesPerSecond: 100_000 })).port}`
+  const write = one => one.evaluate(async () => { (await starlingRoom.document()).getMap('files').set('a', new Uint8Array(1_600_000)) })
+  const has = one => one.evaluate(async () => (await starlingRoom.document()).getMap('files').has('a'))
+  const before = () => { window.WebSocket = class extends WebSocket { number = (window.sockets = (window.sockets ?? 0) + 1) } }
+  await write(await page(first.url))
+  const beside = await page(`${first.origin}/attic`), loads = await page(`${slow}/den`, { before }), sends = await page(`${slow}/attic`, { before })
+  await write(sends)
+  await until('it has come both ways', async () => (await has(loads)) && has(beside), 40000)
+  for (const one of [loads, sends]) equal(await one.evaluate(() => sockets), 1, 'connections')
 })
 
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {

@@ -1,6 +1,7 @@
 // Peers, browsers and checks for rooms.mjs.
 import { spawn } from 'node:child_process'
 import http from 'node:http'
+import net from 'node:net'
 import { createInterface } from 'node:readline'
 import { chromium } from 'playwright-core'
 
@@ -130,4 +131,28 @@ export async function site(files) {
     server.close()
   })
   return { origin: `http://127.0.0.1:${server.address().port}`, files }
+}
+
+/** Stands before a port of this machine, which may be named later; drop() ends the connections that it has. */
+export async function proxy({ to, bytesPerSecond = Infinity, server = net.createServer(), event = 'connection' }) {
+  const sockets = new Set(), one = { to, drop: () => sockets.forEach(socket => socket.destroy()) }
+  const pass = async (from, onto) => {
+    sockets.add(from.on('error', () => {}))
+    for await (const bytes of from.iterator({ destroyOnReturn: false })) {
+      onto.write(bytes)
+      await sleep((1000 * bytes.length) / bytesPerSecond)
+    }
+    onto.end()
+  }
+  server.on(event, front => {
+    const back = net.connect({ port: one.to, host: '127.0.0.1' })
+    pass(front, back).catch(() => back.destroy())
+    pass(back, front).catch(() => front.destroy())
+  })
+  await new Promise(resolve => server.listen(0, '127.0.0.1', resolve))
+  running.add(() => {
+    one.drop()
+    server.close()
+  })
+  return Object.assign(one, { port: server.address().port })
 }

@@ -1,5 +1,7 @@
 package dev.starling.rooms;
 
+import static dev.starling.rooms.Delivery.send;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
@@ -40,6 +42,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     static final int GLIMPSE = 64;
     /** Where else the room can be entered. */
     static final int DOORS = 65;
+    /** A part of a long message. */
+    static final int PIECE = 66;
 
     /** Whoever takes glimpses answers after so many messages. */
     public static final int TAKEN_AT_ONCE = Taker.TAKEN_AT_ONCE;
@@ -213,6 +217,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 case QUERY -> send(from, RoomMessages.awareness(presences.states(presences.present())), env);
                 case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
                 case DOORS -> wantsDoors(from, env);
+                case PIECE -> from.takesPieces = true;
                 // Auth, with which only servers have something to say, and what nobody knows.
                 default -> refuse(RoomRefusal.MALFORMED, env);
             }
@@ -436,6 +441,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             if (somebody || greeting) {
                 publish(presences.states(ours), allNear() ? Map.of() : presences.glimpses(ours), env);
             }
+            Delivery.alive(visitors.values(), env);
             greeting = false;
             wordNs = now + config.wordNs();
         }
@@ -445,17 +451,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void settle(Env<? super RoomOutput> env) {
         for (Edit edit : edits) {
             // Each has its own already.
-            List<Long> others = visitors.values().stream()
-                    .filter(visitor -> visitor != edit.origin)
-                    .map(visitor -> visitor.number)
-                    .toList();
-            send(others, RoomMessages.message(SYNC, SyncMessages.update(edit.update)), env);
+            Bytes update = RoomMessages.message(SYNC, SyncMessages.update(edit.update));
+            send(visitors.values(), visitor -> visitor != edit.origin, update, env);
         }
         edits.clear();
         List<Long> news = presences.takeNews();
         if (!news.isEmpty()) {
             // Also to those of whom it tells: y-websocket takes a connection on which nothing comes for dead.
-            send(List.copyOf(visitors.keySet()), RoomMessages.awareness(presences.states(news)), env);
+            send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(news)), env);
             env.out(new RoomOutput.Changed());
         }
         if (presences.hasGlimpses() && !resting) {
@@ -466,7 +469,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         tellPeers(news.stream().filter(presences::isOurs).toList(), env);
         if (doorsChanged) {
             doorsChanged = false;
-            send(wantingDoors(), RoomMessages.doors(doors()), env);
+            send(visitors.values(), visitor -> visitor.wantsDoors, RoomMessages.doors(doors()), env);
         }
     }
 
@@ -512,13 +515,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    private List<Long> wantingDoors() {
-        return visitors.values().stream()
-                .filter(visitor -> visitor.wantsDoors)
-                .map(visitor -> visitor.number)
-                .toList();
-    }
-
     /** In as many words as it takes: each has room in a message of a topic. */
     private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
         boolean somebody = !doors.isEmpty() || !presences.ours().isEmpty() || !states.isEmpty();
@@ -541,18 +537,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void publish(PeerWord word, Env<? super RoomOutput> env) {
         publishing++;
         env.out(new RoomOutput.Publish(word.encoded()));
-    }
-
-    // ---- messages
-
-    private static void send(Visitor to, Bytes message, Env<? super RoomOutput> env) {
-        send(List.of(to.number), message, env);
-    }
-
-    private static void send(List<Long> to, Bytes message, Env<? super RoomOutput> env) {
-        if (!to.isEmpty()) {
-            env.out(new RoomOutput.Send(to, message));
-        }
     }
 
     private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {

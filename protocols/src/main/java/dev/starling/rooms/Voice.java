@@ -23,6 +23,9 @@ sealed interface Voice {
         /** Whether it is told where else the room can be entered. */
         boolean wantsDoors;
 
+        /** Whether it gets long messages in pieces. */
+        boolean takesPieces;
+
         /** Once it has said that it takes glimpses, which {@code y-websocket} does not know. */
         @Nullable
         Taker taker;

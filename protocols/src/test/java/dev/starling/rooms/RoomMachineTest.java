@@ -470,4 +470,17 @@ class RoomMachineTest {
         theirs.text("t").insert(0, "anew");
         assertThat(document.text("t")).hasToString("anew");
     }
+
+    @Test
+    void who_asks_for_pieces_gets_long_messages_so_and_signs_of_life() {
+        give(new RoomInput.Entered(1));
+        give(new RoomInput.Entered(2));
+        say(1, "42");
+        document.text("t").insert(0, "x".repeat(20_000));
+        nowNs += 2 * SECOND;
+        give(new RoomInput.Tick());
+        assertThat(sentTo(2)).hasSize(1);
+        String whole = sentTo(2).getFirst();
+        assertThat(sentTo(1)).containsExactly("4200" + whole.substring(0, 32 << 10), "4201" + whole.substring(32 << 10), "4200");
+    }
 }

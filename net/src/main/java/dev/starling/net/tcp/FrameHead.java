@@ -64,7 +64,12 @@ final class FrameHead {
 
     /** What stands before so many bytes that are not masked. */
     static byte[] head(int opcode, int length) {
-        ByteBuffer head = ByteBuffer.allocate(headroom(false)).put((byte) (FINAL | opcode));
+        return head(opcode, length, true);
+    }
+
+    /** The same for a fragment, which may be the last of its message. */
+    static byte[] head(int opcode, int length, boolean last) {
+        ByteBuffer head = ByteBuffer.allocate(headroom(false)).put((byte) (last ? FINAL | opcode : opcode));
         if (length < LENGTH_16) {
             head.put((byte) length);
         } else if (length <= 0xffff) {

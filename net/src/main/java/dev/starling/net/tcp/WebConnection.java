@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class WebConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
     private static final int WRITE_BYTES = 64 << 10;
+    private static final int FRAGMENT_BYTES = 32 << 10;
     /** The memory that a waiting frame takes beside its payload. */
     private static final int FRAME_BYTES = 48;
 
@@ -85,6 +86,8 @@ public final class WebConnection implements AutoCloseable {
     private final int messageBytesMax;
     private final Backlog backlog;
     private String key = "";
+    /** Written since the last ping; the writing thread's. */
+    private int unaskedBytes;
 
     /** Guards what waits to be sent. */
     private final Object lock = new Object();
@@ -401,18 +404,28 @@ public final class WebConnection implements AutoCloseable {
         socket.setSoTimeout(CLOSE_MS_MAX);
     }
 
-    /** Short ones together; long ones are not copied. */
-    private static void write(List<Frame> frames, OutputStream out) throws IOException {
+    /**
+     * Short ones together, long ones in fragments. Pings stand between them: one that is sent only when the other side is quiet waits behind
+     * all that the network holds, while these are answered as fast as it reads.
+     */
+    private void write(List<Frame> frames, OutputStream out) throws IOException {
         ByteArrayOutputStream some = new ByteArrayOutputStream();
         for (Frame frame : frames) {
-            some.writeBytes(FrameHead.head(frame.opcode, frame.payload.length));
-            if (frame.payload.length < WRITE_BYTES) {
-                some.writeBytes(frame.payload);
-            } else {
-                some.writeTo(out);
-                some.reset();
-                out.write(frame.payload);
-            }
+            int at = 0;
+            do {
+                if (unaskedBytes >= FRAGMENT_BYTES && frame.opcode != FrameHead.CLOSE) {
+                    unaskedBytes = 0;
+                    some.writeBytes(FrameHead.head(FrameHead.PING, 0));
+                    some.writeTo(out);
+                    some.reset();
+                }
+                int length = Math.min(FRAGMENT_BYTES, frame.payload.length - at);
+                int opcode = at == 0 ? frame.opcode : FrameHead.CONTINUATION;
+                some.writeBytes(FrameHead.head(opcode, length, at + length == frame.payload.length));
+                some.write(frame.payload, at, length);
+                at += length;
+                unaskedBytes += length;
+            } while (at < frame.payload.length);
         }
         some.writeTo(out);
     }

@@ -87,4 +87,13 @@ class WebConnectionTest {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
+
+    @Test
+    void who_reads_a_long_message_is_asked_on_the_way_whether_he_is_there() throws Exception {
+        try (WebConnection connection = reading(new byte[0])) {
+            connection.send(new byte[(64 << 10) + 1]);
+            assertThat(frames(connection).replace("7e8000" + "00".repeat(32 << 10), "-"))
+                    .isEqualTo("02-" + "8900" + "00-" + "8900" + "800100" + "880203e8");
+        }
+    }
 }

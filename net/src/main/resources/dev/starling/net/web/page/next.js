@@ -1,6 +1,7 @@
 // Lets a provider of y-websocket go on with the next peer of its room when one is gone:
 //   import { findNext } from 'http://HOST:PORT/-/next.js'
 //   findNext(provider)
+import { PIECE, joining } from './way.js'
 
 const DOORS = 65, DOORS_MAX = 32
 
@@ -17,7 +18,13 @@ export function findNext(provider) {
     })
     doors = [...new Set([provider.serverUrl, ...told, ...doors])].slice(0, DOORS_MAX)
   }
-  const ask = () => provider.wsconnected && provider.ws.send(new Uint8Array([DOORS]))
+  const ask = () => {
+    if (!provider.wsconnected) return
+    // A provider hangs up on a message that takes 30 seconds.
+    const join = joining(bytes => provider.ws.onmessage({ data: bytes.buffer }))
+    provider.messageHandlers[PIECE] = (_answer, message) => join(message.arr)
+    for (const type of [DOORS, PIECE]) provider.ws.send(new Uint8Array([type]))
+  }
   provider.on('status', ask)
   provider.on('connection-close', () => { provider.serverUrl = doors[(doors.indexOf(provider.serverUrl) + 1) % doors.length] })
   ask()

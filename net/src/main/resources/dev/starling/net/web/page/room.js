@@ -1,4 +1,5 @@
-// A room at any Starling peer: who is here, where they point, and a document. It speaks y-websocket's protocol, and two messages more.
+// A room at any Starling peer: who is here, where they point, and a document. It speaks y-websocket's protocol, and three messages more.
+import { PIECE, joining } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
 const RENEWAL_MS = 15000
@@ -110,16 +111,20 @@ export class Room extends EventTarget {
     socket.onopen = () => {
       this.connected = true
       this.#taken = 0
+      this.#send(new Writer().uint(PIECE))
       this.#send(new Writer().uint(GLIMPSE))
       this.#showAgain()
       this.#greet()
       this.#tell('status')
     }
+    const join = joining(bytes => this.#heard(new Reader(bytes)))
     socket.onmessage = event => {
       if (socket !== this.#socket) return
       this.#failures = 0
       this.#heardMs = performance.now()
-      this.#heard(new Reader(new Uint8Array(event.data)))
+      const bytes = new Uint8Array(event.data)
+      if (bytes[0] === PIECE) join(bytes)
+      else this.#heard(new Reader(bytes))
     }
     socket.onclose = event => this.#lost(socket, event.code, event.reason)
   }
