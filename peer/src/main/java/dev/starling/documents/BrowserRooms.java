@@ -232,7 +232,7 @@ public final class BrowserRooms implements AutoCloseable {
         if (room != null) {
             host.count("rooms-left");
             room.document.close();
-            room.account.addAndGet(-room.document.with(closed -> room.written));
+            room.account.addAndGet(-room.document.locked(closed -> room.written));
         }
     }
 
@@ -299,7 +299,7 @@ public final class BrowserRooms implements AutoCloseable {
                 presence.give(new RoomInput.Said(visitor, message));
                 return;
             }
-            room.document.with(document -> {
+            room.document.locked(document -> {
                 long before = document.weight();
                 long most = document.weightMax();
                 document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - room.account.get())));

@@ -152,7 +152,7 @@ final class GroupCarrier {
             publishGathered();
             List<Bytes> members = group.peers();
             boolean again = unanswered.isDue(!answered && !members.isEmpty(), now);
-            boolean due = gap.isDue(document.with(Document::isWaiting), now) || again;
+            boolean due = gap.isDue(document.locked(Document::isWaiting), now) || again;
             if (!members.isEmpty() && (due || now >= askNs)) {
                 askNs = now + ASK_NS;
                 ask(members.get(random.nextInt(members.size())), QUESTION);
@@ -167,7 +167,7 @@ final class GroupCarrier {
 
     private void ask(Bytes member, int kind) {
         ByteWriter question = new ByteWriter();
-        document.with(open -> {
+        document.locked(open -> {
             question.block(mark(open));
             question.block(open.stateVector());
             return true;
@@ -203,7 +203,7 @@ final class GroupCarrier {
     }
 
     private void answer(Bytes member, byte[] mark, byte[] vector, boolean asksBack) {
-        byte[] lacking = document.with(open -> Arrays.equals(mark(open), mark) ? new byte[0] : open.difference(vector));
+        byte[] lacking = document.locked(open -> Arrays.equals(mark(open), mark) ? new byte[0] : open.difference(vector));
         if (lacking.length > 0 && asksBack) {
             ask(member, LAST_QUESTION);
         }
@@ -234,7 +234,7 @@ final class GroupCarrier {
         owed = null;
         if (vector != null) {
             publishedNs = nowNs;
-            byte[] lacking = document.with(open -> open.difference(vector));
+            byte[] lacking = document.locked(open -> open.difference(vector));
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(ANSWER, lacking));
             host.count("documents-answers-published");
         }

@@ -87,7 +87,7 @@ public final class History {
      * predecessor has not come within five seconds is read without it.
      */
     public List<Entry> read() {
-        return document.with((Document open) -> {
+        return document.locked((Document open) -> {
             List<Entry> all = List.copyOf(unread);
             unread.clear();
             return all;

@@ -151,17 +151,32 @@ public final class OpenDocument implements AutoCloseable {
         return room.name();
     }
 
-    /** Reads and edits; all edits within it are one change for the others. Others' changes wait meanwhile, so be brief. */
+    /**
+     * Reads and edits; all edits within it are one change for the others, but for an undo or redo, which is one of its own. Others' changes
+     * wait meanwhile, so be brief.
+     */
     public <T> T with(Function<? super Document, T> use) {
+        List<T> result = new ArrayList<>(1);
+        edit(open -> result.add(use.apply(open)));
+        return result.getFirst();
+    }
+
+    /** Without a transaction: what is applied within it keeps its origin, and is told at once. */
+    <T> T locked(Function<? super Document, T> use) {
         synchronized (lock) {
             return use.apply(document);
         }
     }
 
-    /** The same without a result. */
+    /** As {@link #with}, without a result. */
     public void edit(Consumer<? super Document> edit) {
+        edit(null, edit);
+    }
+
+    /** The same with an origin, by which observers and undo histories tell it from one's own; so does {@link #onChange}. */
+    public void edit(@Nullable Object origin, Consumer<? super Document> edit) {
         synchronized (lock) {
-            document.transact(() -> edit.accept(document));
+            document.transact(origin, () -> edit.accept(document));
         }
     }
 
@@ -401,10 +416,10 @@ public final class OpenDocument implements AutoCloseable {
         try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
             stream.timeout(PATIENCE);
             stream.write(room.id().toArray());
-            write(stream, with(Document::stateVector));
+            write(stream, locked(Document::stateVector));
             byte[] lacking = read(stream, FRAME_BYTES_MAX);
             byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-            write(stream, with(mine -> mine.difference(theirs)));
+            write(stream, locked(mine -> mine.difference(theirs)));
             stream.closeWrite();
             boolean taken = took(lacking);
             // An end without a word tells that the other side has taken it in.
@@ -434,8 +449,8 @@ public final class OpenDocument implements AutoCloseable {
     /** Somebody asks. */
     void answer(Stream stream) {
         byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-        write(stream, with(mine -> mine.difference(theirs)));
-        write(stream, with(Document::stateVector));
+        write(stream, locked(mine -> mine.difference(theirs)));
+        write(stream, locked(Document::stateVector));
         if (!took(read(stream, FRAME_BYTES_MAX))) {
             // No reset: then he would send it all again at once.
             stream.write(new byte[] {REFUSED});

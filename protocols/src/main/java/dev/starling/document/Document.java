@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -221,10 +222,28 @@ public final class Document {
         try {
             return edit.in(transaction);
         } finally {
-            current = null;
-            finished.add(transaction);
-            clean();
+            finish();
         }
+    }
+
+    /** An edit that joins no other: a transaction that is open ends before it, and goes on as a new one after it. */
+    <T> T editApart(Object origin, Edit<T> edit) {
+        Transaction around = current;
+        if (around == null) {
+            return edit(origin, edit);
+        }
+        try {
+            finish();
+            return edit(origin, edit);
+        } finally {
+            current = new Transaction(this, transactions++, around.origin(), around.isLocal());
+        }
+    }
+
+    private void finish() {
+        finished.add(Objects.requireNonNull(current));
+        current = null;
+        clean();
     }
 
     /** Ends what is over; observers may edit, which comes after that. */

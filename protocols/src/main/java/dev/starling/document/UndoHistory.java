@@ -3,16 +3,18 @@ package dev.starling.document;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes back what was done here, step by step, and leaves alone what others did. What was deleted comes back as something new at its old
- * place; others see ordinary edits.
+ * place; others see ordinary edits. Each undo and redo is a change of its own, also within a transaction.
  */
 public final class UndoHistory {
     /**
@@ -46,6 +48,8 @@ public final class UndoHistory {
     private final Deque<Step> undone = new ArrayDeque<>();
     /** The stack that gets what happens now; null while nobody takes anything back. */
     private @Nullable Deque<Step> turning;
+    /** The same by transaction: one that an observer has begun ends only after its undo has returned. */
+    private final Map<Transaction, Deque<Step>> turns = new HashMap<>();
 
     private long lastMs = Long.MIN_VALUE;
 
@@ -96,6 +100,7 @@ public final class UndoHistory {
     }
 
     private void ended(Transaction transaction) {
+        Deque<Step> turnedTo = turns.containsKey(transaction) ? turns.remove(transaction) : turning;
         // An update of others may come without an origin, too.
         boolean remembered = (transaction.isLocal() || transaction.origin() != null)
                 && options.origins().contains(transaction.origin());
@@ -107,10 +112,10 @@ public final class UndoHistory {
         for (Transaction.Growth growth : transaction.grown()) {
             inserted.add(growth.client, growth.before, growth.client.after(transaction) - growth.before);
         }
-        Deque<Step> stack = turning == null ? done : turning;
+        Deque<Step> stack = turnedTo == null ? done : turnedTo;
         long now = nowMs.getAsLong();
         Step last = stack.peek();
-        if (turning == null && last != null && lastMs != Long.MIN_VALUE && now - lastMs < options.joinMs()) {
+        if (turnedTo == null && last != null && lastMs != Long.MIN_VALUE && now - lastMs < options.joinMs()) {
             last.inserted.addAll(inserted);
             last.deleted.addAll(transaction.deleted());
         } else {
@@ -118,7 +123,7 @@ public final class UndoHistory {
             deleted.addAll(transaction.deleted());
             stack.push(new Step(inserted, deleted));
         }
-        if (turning == null) {
+        if (turnedTo == null) {
             lastMs = now;
             forget(transaction, undone);
         }
@@ -154,9 +159,10 @@ public final class UndoHistory {
     }
 
     private boolean turn(Deque<Step> stack, Deque<Step> other, boolean undoing) {
-        turning = other;
         try {
-            return document.edit(this, transaction -> {
+            return document.editApart(this, transaction -> {
+                turning = other;
+                turns.put(transaction, other);
                 boolean changed = false;
                 while (!changed && !stack.isEmpty()) {
                     changed = takeBack(stack.pop(), transaction);

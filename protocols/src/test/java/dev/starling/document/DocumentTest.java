@@ -229,4 +229,24 @@ class DocumentTest {
                 .isEqualTo("{2=two, 10=ten, b=[1, 2.5, true]}");
         assertThatThrownBy(() -> ann.map("m").set("v", new Object())).hasMessageContaining("cannot be in a document");
     }
+
+    @Test
+    void an_undo_within_a_transaction_or_an_observer_is_no_new_edit() {
+        UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), new UndoHistory.Options(), () -> 0);
+        ann.transact(() -> {
+            ann.text("t").insert(0, "hello");
+            history.undo();
+            ann.text("other").insert(0, "after");
+        });
+        assertThat(history.canUndo()).isFalse();
+        ann.transact(history::redo);
+        assertThat(ann.text("t")).hasToString("hello");
+        ann.text("other").observe(change -> history.undo());
+        ann.text("other").insert(0, "!");
+        assertThat(history.canUndo()).isFalse();
+        assertThat(history.redo()).isTrue();
+        exchange();
+        assertThat(ben.text("t")).hasToString("hello");
+        assertThat(ben.text("other")).hasToString("!after");
+    }
 }

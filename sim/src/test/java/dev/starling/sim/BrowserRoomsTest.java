@@ -354,4 +354,19 @@ class BrowserRoomsTest {
         ann.visit.left();
         assertThat(new Client(30, rooms, "b", "").dismissed).isEmpty();
     }
+
+    @Test
+    void edits_with_a_result_are_one_change_too() {
+        OpenDocument plan = Documents.on(open()).open("plan", "plan");
+        List<String> origins = new ArrayList<>();
+        plan.with(document -> {
+            document.onUpdate((update, origin) -> origins.add(String.valueOf(origin)));
+            document.text("t").insert(0, "a");
+            document.text("t").insert(1, "b");
+            return true;
+        });
+        assertThat(origins).containsExactly("null");
+        plan.edit("import", document -> document.text("t").insert(0, "c"));
+        assertThat(origins).containsExactly("null", "import");
+    }
 }
