@@ -250,6 +250,22 @@ await check('a long document comes and goes over a slow link', async () => {
   for (const one of [loads, sends]) equal(await one.evaluate(() => sockets), 1, 'connections')
 })
 
+await check('an embedded cursor is where its pointer is, on short pages and long ones', async () => {
+  const blog = await site({})
+  const [first] = await peers(1, 'blog', '--origin', blog.origin)
+  for (const [name, body, scrolled] of [['short', 'A blog', 0], ['long', '<style>html{height:100%}</style><div style="height:6000px"></div>', 3000]]) {
+    blog.files[`/${name}`] = ['text/html', `<!doctype html>${body}<script type="module" src="${first.origin}/-/cursors.js?room=${name}"></script>`]
+    const ann = await page(`${blog.origin}/${name}`), ben = await page(`${blog.origin}/${name}`, { height: 900 })
+    await allSee([ann, ben], 2)
+    for (const one of [ann, ben]) await one.evaluate(y => scrollTo(0, y), scrolled)
+    await ann.mouse.move(240, 400)
+    await until(`it is there on the ${name} page`, async () => {
+      const { x, y } = await ben.locator('.cursor').boundingBox()
+      return Math.hypot(x - 240, y - 400) < 2
+    }, 10000)
+  }
+})
+
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {
   const PAGES = 20, MOVES = 30, EVERY_MS = 100
   const serving = await peers(5, 'crowd')

@@ -8,6 +8,7 @@ const FOLLOW_MS = 45
 const SAID_MS = 6000
 const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
+const PAGE_PIXELS_MIN = 4096
 const STYLE = `
 :host { all: initial; position: fixed; inset: 0; overflow: hidden; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
 .cursor { position: absolute; left: 0; top: 0; will-change: transform; transition: opacity .25s; --colour: #0b7285; }
@@ -36,11 +37,17 @@ export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(short(state?.user?.colo
 
 /** Where on the page something is: elements marked with data-cursors are the same on every screen, whatever its width. */
 const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
+/** The box of <html> may be much less than the page. Short pages count as equally high, so that no window's height moves a cursor. */
+const boxOf = area => {
+  if (area !== document.documentElement) return area.getBoundingClientRect()
+  const { scrollWidth, scrollHeight } = document.scrollingElement ?? area
+  return { left: -scrollX, top: -scrollY, width: scrollWidth, height: Math.max(scrollHeight, PAGE_PIXELS_MIN) }
+}
 const place = (x, y) => {
   const all = areas()
   const hit = document.elementsFromPoint(x, y).map(element => element.closest('[data-cursors]')).find(Boolean)
   const index = Math.max(0, all.indexOf(hit))
-  const box = all[index].getBoundingClientRect()
+  const box = boxOf(all[index])
   const share = (part, whole) => Math.round(Math.min(1, Math.max(0, part / (whole || 1))) * 65535)
   return [Math.min(255, index), share(x - box.left, box.width), share(y - box.top, box.height)]
 }
@@ -111,7 +118,7 @@ export function showCursors(room, { heard = true } = {}) {
     frame = 0
     const ms = Math.min(100, now - lastMs)
     lastMs = now
-    const boxes = areas().map(area => area.getBoundingClientRect())
+    const boxes = areas().map(boxOf)
     let moving = false
     for (const cursor of cursors.values()) {
       moving = cursor.step(ms) || moving
