@@ -86,6 +86,14 @@ await check('a secret keeps others out, and a page can ask for it', async () => 
   await eve.fill('#password', 'only we')
   await eve.press('#password', 'Enter')
   await allSee([ann, eve], 2)
+  const signals = query => new Promise(resolve => {
+    const socket = new WebSocket(`ws://127.0.0.1:${first.port}/${query}`)
+    socket.on('error', () => resolve(false)).on('open', () => {
+      resolve(true)
+      socket.close()
+    })
+  })
+  equal([await signals(''), await signals('?password=only%20we')], [false, true], 'signalling without and with the secret')
 })
 
 const bundle = async (entry, format = 'esm') => (await build({ stdin: { contents: entry, resolveDir: '.' }, bundle: true, format, write: false, logLevel: 'error' })).outputFiles[0].text

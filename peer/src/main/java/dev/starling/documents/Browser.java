@@ -12,4 +12,7 @@ public interface Browser {
 
     /** Ends the connection with a code of WebSocket's. */
     void dismiss(int code, String why);
+
+    /** Something that it has said was not taken, and the connection stays; for whoever runs the door. */
+    default void refused(String why) {}
 }

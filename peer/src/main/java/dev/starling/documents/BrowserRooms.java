@@ -117,9 +117,13 @@ public final class BrowserRooms implements AutoCloseable {
         return held == null ? Nobody.HERE : new Guest(held, held.document.presence(options.limits()), browser);
     }
 
-    /** A client of {@code y-webrtc} has connected, to find others. */
-    public Visit signal(Browser browser) {
-        return signals.enter(browser);
+    /** A client of {@code y-webrtc} wants to find others; nothing where its password, which may be empty, does not let it in. */
+    public Optional<Visit> signal(String password, Browser browser) {
+        if (!options.maySignal(password)) {
+            host.count("rooms-" + RoomRefusal.FORBIDDEN.code());
+            return Optional.empty();
+        }
+        return Optional.of(signals.enter(browser));
     }
 
     /** Where browsers reach this peer, as {@code http://HOST:PORT}; those in a room are told, so that they find the next when one is gone. */

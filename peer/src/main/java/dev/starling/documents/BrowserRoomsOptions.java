@@ -4,6 +4,7 @@ import dev.starling.rooms.RoomConfig;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Which rooms browsers find, who comes in, and how much of everything there may be. */
@@ -14,6 +15,7 @@ public final class BrowserRoomsOptions {
     private static final Duration IDLE = Duration.ofHours(24);
 
     private @Nullable BiFunction<String, String, Optional<OpenDocument>> opening;
+    private @Nullable Predicate<String> signalling;
     private RoomConfig limits = RoomConfig.DEFAULT;
     private int roomsMax = ROOMS_MAX;
     private Duration idle = IDLE;
@@ -30,6 +32,19 @@ public final class BrowserRoomsOptions {
     public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
         opening = value;
         return this;
+    }
+
+    /**
+     * Who may use the signalling of {@code y-webrtc}, by the password in its address, which may be empty. Unless set everybody, or nobody where
+     * {@link #opening(BiFunction)} says who comes in.
+     */
+    public BrowserRoomsOptions signalling(Predicate<String> value) {
+        signalling = value;
+        return this;
+    }
+
+    boolean maySignal(String password) {
+        return signalling == null ? opening == null : signalling.test(password);
     }
 
     /** The limits of each room. */

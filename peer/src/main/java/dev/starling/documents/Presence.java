@@ -49,6 +49,9 @@ public final class Presence {
     /** Inputs that wait for the lock: the last one of them settles what is new. */
     private final AtomicInteger waiting = new AtomicInteger();
 
+    /** The visitor whose message is being handled; 0 for none. */
+    private long speaking;
+
     private long last;
     /** As of the last look: the room's deadlines are seconds apart. */
     private long nowNs;
@@ -150,6 +153,7 @@ public final class Presence {
             boolean handled = false;
             try {
                 if (!over) {
+                    speaking = input instanceof RoomInput.Said said ? said.visitor() : 0;
                     room.handle(input, env);
                 }
                 handled = true;
@@ -194,8 +198,7 @@ public final class Presence {
             case RoomOutput.Rest rest ->
                 host.home().execute(() -> resting.at(host.home().nowNs() + REST_NS));
             case RoomOutput.Changed changed -> changes.put(true);
-            case RoomOutput.Refused refused ->
-                host.count("rooms-" + refused.why().code());
+            case RoomOutput.Refused refused -> Refusals.note(refused.why(), browsers.get(speaking), host);
         }
     }
 

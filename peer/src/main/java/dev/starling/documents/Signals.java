@@ -49,6 +49,9 @@ final class Signals implements AutoCloseable {
     /** Rooms in which somebody new has said nothing yet, and when he is told who is there. */
     private final Map<String, Long> unheard = new HashMap<>();
 
+    /** The visitor whose message is being handled; 0 for none. */
+    private long speaking;
+
     private long last;
 
     private final Env<SignalOutput> env;
@@ -105,6 +108,7 @@ final class Signals implements AutoCloseable {
 
     private void give(SignalInput input) {
         synchronized (lock) {
+            speaking = input instanceof SignalInput.Said said ? said.visitor() : 0;
             machine.handle(input, env);
         }
     }
@@ -127,8 +131,7 @@ final class Signals implements AutoCloseable {
                 }
             }
             case SignalOutput.Wanted(String room, boolean wanted) -> wanted(room, wanted);
-            case SignalOutput.Refused refused ->
-                host.count("rooms-" + refused.why().code());
+            case SignalOutput.Refused refused -> Refusals.note(refused.why(), browsers.get(speaking), host);
         }
     }
 

@@ -102,9 +102,11 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
         long entered =
                 rooms.values().stream().filter(in -> in.containsKey(visitor)).count();
         Map<Long, String> present = rooms.get(room);
+        // Half of all are for those who have none yet: a few who want many do not keep the others out.
+        int most = entered == 0 ? roomsMax : roomsMax / 2;
         if (room.length() > ROOM_CHARS_MAX
                 || entered >= ROOMS_OF_ONE_MAX
-                || (present == null && rooms.size() >= roomsMax)) {
+                || (present == null && rooms.size() >= most)) {
             env.out(new SignalOutput.Refused(RoomRefusal.TOO_MANY));
             return;
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** What browsers with y-webrtc say to find each other. */
 class SignalMachineTest {
-    private final SignalMachine signals = new SignalMachine(2);
+    private final SignalMachine signals = new SignalMachine(4);
     private final List<SignalOutput> out = new ArrayList<>();
 
     private final Env<SignalOutput> env = new Env<>() {
@@ -90,5 +90,15 @@ class SignalMachineTest {
             say(1, text);
             assertThat(out).as(text).containsExactly(new SignalOutput.Refused(RoomRefusal.MALFORMED));
         }
+    }
+
+    @Test
+    void who_wants_many_rooms_leaves_some_for_those_who_have_none() {
+        say(1, "{\"type\":\"subscribe\",\"topics\":[\"a\",\"b\",\"c\",\"d\"]}");
+        say(2, "{\"type\":\"subscribe\",\"topics\":[\"den\"]}");
+        assertThat(out).containsExactly(new SignalOutput.Wanted("den", true));
+        say(3, "{\"type\":\"subscribe\",\"topics\":[\"attic\"]}");
+        say(4, "{\"type\":\"subscribe\",\"topics\":[\"cellar\"]}");
+        assertThat(out).containsExactly(new SignalOutput.Refused(RoomRefusal.TOO_MANY));
     }
 }

@@ -131,6 +131,7 @@ public final class CursorsCommand extends CliCommand {
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
                             options -> options.opening((name, given) -> open(documents, name, given, password))
+                                    .signalling(given -> isLetIn(given, password))
                                     .weightMax(Runtime.getRuntime().maxMemory() / MEMORY_SHARE));
                     Door door = shell().worlds()
                             .door(

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 
 /**
  * Where browsers come in: pages over HTTP, {@code y-websocket} at {@code ws://HOST:PORT/ROOM?password=…}, and the signalling of
- * {@code y-webrtc} at {@code ws://HOST:PORT/}. For a network of people who may use it; in front of the internet belongs a server with TLS.
+ * {@code y-webrtc} at {@code ws://HOST:PORT/?password=…}. For a network of people who may use it; in front of the internet belongs a server with TLS.
  */
 public final class WebDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;
@@ -244,6 +245,10 @@ public final class WebDoor implements AutoCloseable {
             return new Target(decoded(path.replace("+", "%2B")), parameters);
         }
 
+        String password() {
+            return parameters.getOrDefault("password", "");
+        }
+
         private static String decoded(String text) {
             try {
                 return URLDecoder.decode(text, StandardCharsets.UTF_8);
@@ -253,30 +258,55 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
+    /** The way to a browser, and to whoever is told what it was refused. */
+    private final class Connected implements Browser {
+        private final WebConnection connection;
+        private final String who;
+
+        Connected(WebConnection connection, String room) {
+            this.connection = connection;
+            who = room.isEmpty() ? "a browser at the signalling" : "a browser in the room \"" + room + "\"";
+        }
+
+        @Override
+        public void send(Bytes message) {
+            connection.send(message.shared());
+        }
+
+        @Override
+        public void send(String text) {
+            connection.send(text);
+        }
+
+        @Override
+        public void dismiss(int code, String why) {
+            if (code != LEAVING) {
+                refused(why);
+            }
+            connection.dismiss(code, why);
+        }
+
+        @Override
+        public void refused(String why) {
+            WebDoor.this.refused(who + ": " + why);
+        }
+    }
+
     private void visit(WebConnection connection, Request request) throws IOException {
         Target target = Target.of(request.target());
-        Browser browser = new Browser() {
-            @Override
-            public void send(Bytes message) {
-                connection.send(message.shared());
-            }
-
-            @Override
-            public void send(String text) {
-                connection.send(text);
-            }
-
-            @Override
-            public void dismiss(int code, String why) {
-                if (code != LEAVING) {
-                    refused("a browser in the room \"" + target.path() + "\": " + why);
-                }
-                connection.dismiss(code, why);
-            }
-        };
+        Connected browser = new Connected(connection, target.path());
+        boolean signals = target.path().isEmpty();
+        Optional<Visit> signalling = signals ? rooms.signal(target.password(), browser) : Optional.empty();
+        if (signals && signalling.isEmpty()) {
+            // No WebSocket: after one that was open y-webrtc comes again without a pause.
+            String why = "another password is needed, as in ws://HOST:PORT/?password=SECRET";
+            browser.refused(why);
+            answer(connection, request, WebAnswer.refusal(403, why));
+            return;
+        }
         Thread writer = Thread.ofVirtual().name("to a browser").start(() -> write(connection));
         Pace pace = new Pace();
-        Visit visit = target.path().isEmpty() ? rooms.signal(browser) : enter(target, browser);
+        Visit visit = signalling.orElseGet(() -> enter(target, browser));
         try {
             connection.messages(
                     new WebConnection.Messages() {
@@ -300,7 +330,7 @@ public final class WebDoor implements AutoCloseable {
                     QUIET_MS);
         } finally {
             if (connection.isLeftBehind()) {
-                refused("a browser in the room \"" + target.path() + "\" takes less than it is sent");
+                refused(browser.who + " takes less than it is sent");
                 visit.tooSlow();
             }
             visit.left();
@@ -310,8 +340,7 @@ public final class WebDoor implements AutoCloseable {
 
     /** A room's key takes a tenth of a second to make, and a virtual thread that does so keeps others from its carrier. */
     private Visit enter(Target target, Browser browser) {
-        String password = target.parameters().getOrDefault("password", "");
-        return CompletableFuture.supplyAsync(() -> rooms.enter(target.path(), password, browser), entering)
+        return CompletableFuture.supplyAsync(() -> rooms.enter(target.path(), target.password(), browser), entering)
                 .join();
     }
 

@@ -245,4 +245,15 @@ class WebDoorTest {
         assertThat(client.closed.poll(20, TimeUnit.SECONDS)).isEqualTo(4413);
         assertThat(refused).singleElement().asString().contains("plan", "a message has at most");
     }
+
+    @Test
+    void what_is_refused_while_the_connection_stays_is_told_too() throws InterruptedException {
+        connect("/", new Client()).sendText("x".repeat(20_000), true).join();
+        connect("/plan", new Client()).sendBinary(ByteBuffer.wrap(new byte[] {99}), true).join();
+        await(() -> refused.size() == 2);
+        assertThat(refused)
+                .containsExactlyInAnyOrder(
+                        "a browser at the signalling: a message that is too long to be passed on",
+                        "a browser in the room \"plan\": a message that is not understood");
+    }
 }
