@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class BrowserRooms implements AutoCloseable {
+    /** The longest password that a browser may give. */
+    public static final int PASSWORD_CHARS_MAX = 256;
+
     private static final int NAME_CHARS_MAX = 256;
     private static final int SYNC = 0;
     private static final int FORBIDDEN = 4403;
@@ -103,18 +106,23 @@ public final class BrowserRooms implements AutoCloseable {
      */
     public Visit enter(String room, String password, Browser browser) {
         Held held = null;
-        if (!room.isEmpty() && room.length() <= NAME_CHARS_MAX && password.length() <= NAME_CHARS_MAX) {
+        String fault = fault(room, password);
+        if (fault.isEmpty()) {
             synchronized (lock) {
                 held = closed ? null : hold(new Key(room, password), browser);
             }
         } else {
-            refuse(
-                    browser,
-                    FORBIDDEN,
-                    "a room's name has 1 to " + NAME_CHARS_MAX + " characters",
-                    RoomRefusal.MALFORMED);
+            refuse(browser, FORBIDDEN, fault, RoomRefusal.MALFORMED);
         }
         return held == null ? Nobody.HERE : new Guest(held, held.document.presence(options.limits()), browser);
+    }
+
+    /** Why no browser comes in with these; empty where one may. */
+    private static String fault(String room, String password) {
+        if (room.isEmpty() || room.length() > NAME_CHARS_MAX) {
+            return "a room's name has 1 to " + NAME_CHARS_MAX + " characters";
+        }
+        return password.length() > PASSWORD_CHARS_MAX ? "a password has at most " + PASSWORD_CHARS_MAX + " characters" : "";
     }
 
     /** A client of {@code y-webrtc} wants to find others; nothing where its password, which may be empty, does not let it in. */
@@ -146,8 +154,16 @@ public final class BrowserRooms implements AutoCloseable {
                 .anyMatch(document -> document.presence(options.limits()).wasDoor(origin));
     }
 
-    /** Opens a room before the first browser comes, and keeps it open. */
+    /**
+     * Opens a room before the first browser comes, and keeps it open.
+     *
+     * @throws IllegalArgumentException for a name or a password with which no browser comes in
+     */
     public Optional<OpenDocument> keep(String room, String password) {
+        String fault = fault(room, password);
+        if (!fault.isEmpty()) {
+            throw new IllegalArgumentException(fault);
+        }
         synchronized (lock) {
             Held held = closed ? null : hold(new Key(room, password), null);
             return Optional.ofNullable(held).map(kept -> kept.document);

@@ -124,6 +124,10 @@ public final class CursorsCommand extends CliCommand {
         String password = secret != null
                 ? SecretFile.read(secret, this)
                 : SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
+        if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
+            throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has " + password.length()
+                    + " characters; browsers come in with at most " + BrowserRooms.PASSWORD_CHARS_MAX);
+        }
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());

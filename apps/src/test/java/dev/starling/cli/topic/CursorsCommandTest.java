@@ -75,4 +75,12 @@ class CursorsCommandTest {
         assertThat(running.until("▀")).contains("/lobby");
         running.stop();
     }
+
+    @Test
+    void a_secret_with_which_no_browser_comes_in_is_refused_at_the_start(@TempDir Path folder) throws Exception {
+        Path secret = Files.writeString(folder.resolve("secret"), "x".repeat(257));
+        Result result = new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--secret-file", secret.toString());
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("--secret-file", "256");
+    }
 }
