@@ -107,7 +107,7 @@ await check('an editor from npm (Quill with y-websocket) at two peers, beside No
     import { QuillBinding } from 'y-quill'
     import { WebsocketProvider } from 'y-websocket'
     import * as Y from 'yjs'
-    const doc = new Y.Doc(), provider = new WebsocketProvider(new URL(location).searchParams.get('at'), 'the plan', doc)
+    const doc = new Y.Doc(), provider = new WebsocketProvider(new URL(location).searchParams.get('at'), 'the plan', doc, { protocols: ['yjs'] })
     const quill = new Quill('#editor')
     window.binding = new QuillBinding(doc.getText('quill'), quill, provider.awareness)
     Object.assign(window, { doc, provider, quill })`)]

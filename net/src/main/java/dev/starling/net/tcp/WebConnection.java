@@ -86,6 +86,7 @@ public final class WebConnection implements AutoCloseable {
     private final int messageBytesMax;
     private final Backlog backlog;
     private String key = "";
+    private String subprotocol = "";
     /** Written since the last ping; the writing thread's. */
     private int unaskedBytes;
 
@@ -151,6 +152,7 @@ public final class WebConnection implements AutoCloseable {
         boolean upgrade = head.headers().containsKey("upgrade");
         if (upgrade) {
             key = WsHandshake.checkRequest(head, "/");
+            subprotocol = WsHandshake.subprotocol(head);
         }
         return new Request(line[0], line[1], head.headers(), upgrade);
     }
@@ -368,7 +370,7 @@ public final class WebConnection implements AutoCloseable {
     /** Agrees to the WebSocket, and writes what is sent until the end; several messages at once where several wait. */
     public void write() throws IOException, InterruptedException {
         OutputStream out = socket.getOutputStream();
-        out.write(WsHandshake.answer(key).getBytes(StandardCharsets.ISO_8859_1));
+        out.write(WsHandshake.answer(key, subprotocol).getBytes(StandardCharsets.ISO_8859_1));
         boolean last = false;
         while (!last) {
             List<Frame> some = new ArrayList<>();

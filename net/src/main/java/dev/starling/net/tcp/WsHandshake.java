@@ -75,9 +75,21 @@ final class WsHandshake {
         }
     }
 
+    /** The first subprotocol that is offered, as Node's {@code ws} chooses; empty for none. */
+    static String subprotocol(HttpHead head) {
+        return head.tokens("sec-websocket-protocol").stream()
+                .filter(token -> token.matches("[\\w!#$%&'*+.^`|~-]+"))
+                .findFirst()
+                .orElse("");
+    }
+
     static String answer(String key) {
+        return answer(key, "");
+    }
+
+    static String answer(String key, String subprotocol) {
         return "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: "
-                + accept(key) + "\r\n\r\n";
+                + accept(key) + (subprotocol.isEmpty() ? "" : "\r\nSec-WebSocket-Protocol: " + subprotocol) + "\r\n\r\n";
     }
 
     static String refusal(HttpException why) {

@@ -256,4 +256,13 @@ class WebDoorTest {
                         "a browser at the signalling: a message that is too long to be passed on",
                         "a browser in the room \"plan\": a message that is not understood");
     }
+
+    @Test
+    void the_first_subprotocol_that_is_offered_is_agreed_to() {
+        WebSocket socket = http.newWebSocketBuilder()
+                .subprotocols("yjs", "other")
+                .buildAsync(URI.create("ws://127.0.0.1:" + door.port() + "/plan"), new Client())
+                .join();
+        assertThat(socket.getSubprotocol()).isEqualTo("yjs");
+    }
 }
