@@ -31,6 +31,7 @@ public final class BrowserRooms implements AutoCloseable {
     public static final int PASSWORD_CHARS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 256;
+    private static final int SPARE_DOORS_MAX = 32;
     private static final int SYNC = 0;
     private static final int FORBIDDEN = 4403;
     private static final int TRY_LATER = 1013;
@@ -41,6 +42,7 @@ public final class BrowserRooms implements AutoCloseable {
     /** A room, and since when nobody is in it. */
     private static final class Held {
         final OpenDocument document;
+        boolean kept;
         int browsers;
         long idleFromNs;
         /** What browsers have added to its weight; under the document's lock. */
@@ -65,7 +67,8 @@ public final class BrowserRooms implements AutoCloseable {
     private final Object lock = new Object();
 
     private final Map<Key, Held> rooms = new LinkedHashMap<>();
-    private List<String> doors = List.of();
+    private final List<String> listening = new ArrayList<>();
+    private @Nullable List<String> doors;
     private long nowNs;
     /** The sum of what is written in the rooms that browsers have opened. */
     private final AtomicLong written = new AtomicLong();
@@ -134,14 +137,44 @@ public final class BrowserRooms implements AutoCloseable {
         return Optional.of(signals.enter(browser));
     }
 
-    /** Where browsers reach this peer, as {@code http://HOST:PORT}; those in a room are told, so that they find the next when one is gone. */
+    /**
+     * Where browsers reach this peer, as {@code https://HOST}, in place of where its doors listen; those in a room are told, so that they find
+     * the next when one is gone.
+     */
     public void doors(List<String> own) {
-        List<OpenDocument> open;
         synchronized (lock) {
             doors = List.copyOf(own);
-            open = rooms.values().stream().map(held -> held.document).toList();
+            rooms.values().forEach(this::tellDoors);
         }
-        open.forEach(document -> document.presence(options.limits()).give(new RoomInput.Doors(own)));
+    }
+
+    /** A door says that it listens at these, as {@code http://HOST:PORT}, or does so no more. */
+    public void listening(List<String> at, boolean listens) {
+        synchronized (lock) {
+            listening.removeAll(at);
+            if (listens) {
+                listening.addAll(at);
+            }
+            rooms.values().forEach(this::tellDoors);
+        }
+    }
+
+    private void tellDoors(Held room) {
+        room.document.presence(options.limits()).give(new RoomInput.Doors(doors != null ? doors : List.copyOf(listening)));
+    }
+
+    /**
+     * A room may be open here alone; the peers of a kept one would open it, too. A browser brings them its password and its document, so only
+     * those count who know that password.
+     */
+    private void tellSpareDoors(Key key, Held room) {
+        List<String> spare = rooms.entrySet().stream()
+                .filter(other -> !room.kept && other.getValue().kept && other.getKey().password.equals(key.password))
+                .flatMap(other -> other.getValue().document.presence(options.limits()).doors().stream())
+                .distinct()
+                .limit(SPARE_DOORS_MAX)
+                .toList();
+        room.document.presence(options.limits()).give(new RoomInput.SpareDoors(spare));
     }
 
     /** Whether this is where browsers reach another peer of an open room, or have reached it: its pages may come to us. */
@@ -155,7 +188,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /**
-     * Opens a room before the first browser comes, and keeps it open.
+     * Opens a room before the first browser comes, and keeps it open. Browsers of other rooms with this password learn its doors, too.
      *
      * @throws IllegalArgumentException for a name or a password with which no browser comes in
      */
@@ -214,8 +247,10 @@ public final class BrowserRooms implements AutoCloseable {
                 return null;
             }
             rooms.put(key, present);
-            document.presence(options.limits()).give(new RoomInput.Doors(doors));
+            tellDoors(present);
         }
+        present.kept |= browser == null;
+        tellSpareDoors(key, present);
         present.browsers++;
         return present;
     }
@@ -277,6 +312,7 @@ public final class BrowserRooms implements AutoCloseable {
                 }
             });
             idle.forEach(key -> leave(rooms.remove(key)));
+            rooms.forEach(this::tellSpareDoors);
         }
     }
 

@@ -139,6 +139,12 @@ public final class Presence {
         give(new RoomInput.Left(visitor));
     }
 
+    List<String> doors() {
+        synchronized (lock) {
+            return room.doors();
+        }
+    }
+
     boolean wasDoor(String address) {
         synchronized (lock) {
             return room.wasDoor(address);

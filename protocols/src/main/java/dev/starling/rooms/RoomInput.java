@@ -22,6 +22,9 @@ public sealed interface RoomInput {
     /** Where browsers reach this peer, as {@code http://HOST:PORT}. */
     record Doors(List<String> own) implements RoomInput {}
 
+    /** Doors of peers that would open the room for a browser that comes; browsers are told of them, other peers are not. */
+    record SpareDoors(List<String> others) implements RoomInput {}
+
     /** Another peer that has the same room open has said something in it. */
     record Heard(PeerId from, Bytes word) implements RoomInput {}
 

@@ -69,6 +69,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private final SortedMap<PeerId, Taker> neighbours = new TreeMap<>();
     private final List<Edit> edits = new ArrayList<>();
     private List<String> doors = List.of();
+    private List<String> spareDoors = List.of();
     private final SequencedSet<String> doorsSeen = new LinkedHashSet<>();
     private boolean doorsChanged;
     private boolean greeting = true;
@@ -118,6 +119,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     public List<String> doors() {
         Set<String> all = new LinkedHashSet<>(doors);
         members.values().forEach(member -> all.addAll(member.doors));
+        all.addAll(spareDoors);
         return List.copyOf(all);
     }
 
@@ -137,6 +139,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 doors = own.stream().filter(Door::isOne).toList();
                 doorsChanged = true;
                 wordNs = env.nowNs();
+            }
+            case RoomInput.SpareDoors(List<String> others) -> {
+                doorsChanged |= !others.equals(spareDoors);
+                spareDoors = others;
             }
             case RoomInput.Heard(PeerId from, Bytes word) -> heard(from, word, env);
             case RoomInput.Near(PeerId neighbour, boolean takes) -> {

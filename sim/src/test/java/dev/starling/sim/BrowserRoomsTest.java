@@ -15,6 +15,7 @@ import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Visit;
 import dev.starling.peer.Peer;
 import dev.starling.rooms.RoomConfig;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ class BrowserRoomsTest {
         private final Deque<Bytes> arrived = new ArrayDeque<>();
         private Visit visit;
         String dismissed = "";
+        String doors = "";
 
         Client(long number, BrowserRooms rooms, String room, String password) {
             document = new Document(number);
@@ -113,6 +115,8 @@ class BrowserRoomsTest {
                 if (message.at(0) == 0) {
                     SyncMessages.received(message.slice(1, message.length()).toArray(), document, this)
                             .ifPresent(answer -> say(0, answer));
+                } else if (message.at(0) == 65) {
+                    doors = new String(message.toArray(), StandardCharsets.UTF_8);
                 } else if (message.at(0) == 1) {
                     ByteReader in =
                             new ByteReader(message.slice(1, message.length()).toArray());
@@ -368,5 +372,20 @@ class BrowserRoomsTest {
         assertThat(origins).containsExactly("null");
         plan.edit("import", document -> document.text("t").insert(0, "c"));
         assertThat(origins).containsExactly("null", "import");
+    }
+
+    @Test
+    void a_room_at_one_peer_alone_learns_the_doors_of_a_kept_one_with_its_password() {
+        Peer first = open();
+        BrowserRooms here = BrowserRooms.on(first);
+        BrowserRooms there = BrowserRooms.on(open(first));
+        there.doors(List.of("http://there"));
+        here.keep("lobby", "ours");
+        there.keep("lobby", "ours");
+        Client ann = new Client(10, here, "plan", "ours");
+        Client ben = new Client(20, here, "plan", "his own");
+        clients.forEach(client -> client.say(65, new byte[0]));
+        assertThat(until(() -> ann.doors.contains("http://there"))).isTrue();
+        assertThat(until(() -> ben.doors.contains("http://there"))).isFalse();
     }
 }

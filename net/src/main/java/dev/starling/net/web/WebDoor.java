@@ -1,10 +1,12 @@
 package dev.starling.net.web;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
 import dev.starling.net.tcp.Backlog;
+import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.tcp.WebConnection;
 import dev.starling.net.tcp.WebConnection.Refused;
 import dev.starling.net.tcp.WebConnection.Request;
@@ -91,6 +93,7 @@ public final class WebDoor implements AutoCloseable {
     private final Settings settings;
     private final BrowserRooms rooms;
     private final Site site;
+    private final List<String> addresses;
     private final Visitors visitors;
     private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
@@ -111,10 +114,23 @@ public final class WebDoor implements AutoCloseable {
         this.rooms = rooms;
         this.site = site;
         visitors = new Visitors(settings.origins(), rooms::isDoor);
+        addresses = addresses(listening);
+    }
+
+    /** Where browsers reach a socket. */
+    private static List<String> addresses(ServerSocket socket) {
+        List<IpAddress> own = socket.getInetAddress().isAnyLocalAddress()
+                ? InterfaceAddresses.own().stream().filter(IpAddress::v4).toList()
+                : List.of(IpAddress.of(socket.getInetAddress().getAddress()));
+        boolean alone = own.stream().allMatch(IpAddress::isLoopback);
+        return own.stream()
+                .filter(address -> alone || !address.isLoopback())
+                .map(address -> "http://" + (address.v4() ? address.toString() : "[" + address + "]") + ":" + socket.getLocalPort())
+                .toList();
     }
 
     /**
-     * Begins to serve.
+     * Begins to serve, and tells the rooms where.
      *
      * @param site the pages; called with GET alone
      * @throws LocalServer.PortTaken when somebody else listens there
@@ -127,6 +143,7 @@ public final class WebDoor implements AutoCloseable {
     static WebDoor open(BrowserRooms rooms, Settings settings, Site site, Backlog backlog) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         WebDoor door = new WebDoor(socket, settings, rooms, site, backlog);
+        rooms.listening(door.addresses, true);
         Thread.ofVirtual().name("web door " + door.port()).start(door::accept);
         return door;
     }
@@ -382,6 +399,7 @@ public final class WebDoor implements AutoCloseable {
     /** Frees the port, and sends everybody away; the rooms stay. */
     @Override
     public void close() {
+        rooms.listening(addresses, false);
         try {
             listening.close();
         } catch (IOException e) {

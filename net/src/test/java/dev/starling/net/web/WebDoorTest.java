@@ -265,4 +265,12 @@ class WebDoorTest {
                 .join();
         assertThat(socket.getSubprotocol()).isEqualTo("yjs");
     }
+
+    @Test
+    void a_door_tells_its_rooms_where_it_is() throws InterruptedException {
+        Client client = new Client();
+        connect("/plan", client).sendBinary(ByteBuffer.wrap(new byte[] {65}), true).join();
+        await(() -> client.messages.stream()
+                .anyMatch(message -> new String(message, StandardCharsets.UTF_8).endsWith("http://127.0.0.1:" + door.port())));
+    }
 }
