@@ -1,5 +1,7 @@
+import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { createRequire } from 'node:module'
+import tls from 'node:tls'
 import { build } from 'esbuild'
 import WebSocket from 'ws'
 import { WebsocketProvider } from 'y-websocket'
@@ -272,6 +274,31 @@ await check('an embedded cursor is where its pointer is, on short pages and long
       return Math.hypot(x - 240, y - 400) < 2
     }, 10000)
   }
+})
+
+await check('behind a proxy with TLS a page keeps to doors with TLS, and goes on where the browser forbids one', async () => {
+  const pem = execFileSync('openssl', 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout -'.split(' '), { stdio: 'pipe' })
+  const secure = to => proxy({ to, server: tls.createServer({ key: pem, cert: pem }), event: 'secureConnection' })
+  const at = front => `https://127.0.0.1:${front.port}`
+  const [first] = await peers(1, 'den'), front = await secure(first.port)
+  const ann = await page(`${at(front)}/den`)
+  await ann.click('#share')
+  await ann.waitForSelector('#invite[open]')
+  equal(await ann.inputValue('#address'), `${at(front)}/den`, 'the invitation')
+  const other = await secure()
+  const [second] = await peers(1, 'den', '--bootstrap', first.peer, '--public-url', at(other), '--origin', at(front))
+  other.to = second.port
+  await until('she knows of the second', () => ann.evaluate(() => starlingRoom.doors.length > 1))
+  equal(await ann.evaluate(() => starlingRoom.doors), [at(front), at(other)], 'the doors')
+  await ann.evaluate(() => {
+    const Real = WebSocket
+    window.WebSocket = function () {
+      window.WebSocket = Real
+      throw new DOMException('forbidden', 'SecurityError')
+    }
+  })
+  first.kill()
+  await until('she is at the second', () => ann.evaluate(door => starlingRoom.connected && starlingRoom.server === door, at(other)))
 })
 
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {

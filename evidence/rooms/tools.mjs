@@ -106,7 +106,7 @@ export async function page(url, { width = 900, height = 640, scheme = 'light', b
       '--disable-features=WebRtcHideLocalIpsWithMdns',
     ],
   })
-  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, permissions: ['microphone', 'camera'] })
+  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, ignoreHTTPSErrors: true, permissions: ['microphone', 'camera'] })
   running.add(() => context.close())
   const opened = await context.newPage()
   opened.on('pageerror', error => complaints.push(error.message))
@@ -133,9 +133,9 @@ export async function site(files) {
   return { origin: `http://127.0.0.1:${server.address().port}`, files }
 }
 
-/** Stands before a port of this machine, which may be named later; drop() ends the connections that it has. */
+/** Stands before a port of this machine, which may be named later. */
 export async function proxy({ to, bytesPerSecond = Infinity, server = net.createServer(), event = 'connection' }) {
-  const sockets = new Set(), one = { to, drop: () => sockets.forEach(socket => socket.destroy()) }
+  const sockets = new Set(), one = { to }
   const pass = async (from, onto) => {
     sockets.add(from.on('error', () => {}))
     for await (const bytes of from.iterator({ destroyOnReturn: false })) {
@@ -151,7 +151,7 @@ export async function proxy({ to, bytesPerSecond = Infinity, server = net.create
   })
   await new Promise(resolve => server.listen(0, '127.0.0.1', resolve))
   running.add(() => {
-    one.drop()
+    sockets.forEach(socket => socket.destroy())
     server.close()
   })
   return Object.assign(one, { port: server.address().port })

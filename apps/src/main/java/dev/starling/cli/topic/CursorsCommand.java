@@ -27,6 +27,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,8 @@ public final class CursorsCommand extends CliCommand {
 
     private static final long SAID_AGAIN_NS = 60_000_000_000L;
     private static final int SAID_MAX = 100;
+    private static final Pattern SITE =
+            Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
     private static final Pattern STRANGER = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
 
     /** Why browsers were refused lately, and since when that is collected. */
@@ -102,6 +105,13 @@ public final class CursorsCommand extends CliCommand {
             order = 4,
             description = "A site whose pages may have these cursors, too; may be repeated.")
     private List<String> origins = new ArrayList<>();
+
+    @Option(
+            names = "--public-url",
+            paramLabel = "URL",
+            order = 4,
+            description = "Where browsers reach this peer behind a proxy, as https://example.org.")
+    private @Nullable String publicUrl;
 
     @Mixin
     private final IceServers ice = new IceServers();
@@ -143,9 +153,9 @@ public final class CursorsCommand extends CliCommand {
                                     new Door.Plan(
                                             host,
                                             port,
-                                            new HashSet<>(origins),
+                                            allowed(),
                                             why -> refused(why, console),
-                                            at -> "http://" + reachedAt().getFirst() + ":" + at,
+                                            at -> reachedAt(at).getFirst(),
                                             given -> isLetIn(given, password) ? ice.json() : "",
                                             QrPicture::svg))) {
                 serve(session, rooms, door, password, console);
@@ -165,6 +175,9 @@ public final class CursorsCommand extends CliCommand {
             IpAddress.parse(host);
         } catch (IllegalArgumentException e) {
             throw usage("--host is an IP address of this machine, not \"" + host + "\"");
+        }
+        if (publicUrl != null && !isSite(publicUrl)) {
+            throw usage("--public-url is like https://example.org, without a path; not \"" + publicUrl + "\"");
         }
         for (String origin : origins) {
             if (!origin.matches("\\*|https?://[^/]+")) {
@@ -205,16 +218,39 @@ public final class CursorsCommand extends CliCommand {
         }
     }
 
-    private List<String> reachedAt() {
-        return PageHost.reachedAt(shell().worlds(), host);
+    private static boolean isSite(String url) {
+        Matcher site = SITE.matcher(url);
+        return site.matches() && (site.group(1) == null || Integer.parseInt(site.group(1)) <= 65_535);
+    }
+
+    /** As browsers say it: in lower case, without the usual port. */
+    private static String asOrigin(String url) {
+        String lower = url.toLowerCase(Locale.ROOT);
+        return lower.replaceFirst(lower.startsWith("https:") ? "(:443)?/?$" : "(:80)?/?$", "");
+    }
+
+    private Set<String> allowed() {
+        Set<String> all = new HashSet<>(origins);
+        if (publicUrl != null) {
+            all.add(asOrigin(publicUrl));
+        }
+        return all;
+    }
+
+    private List<String> reachedAt(String doorPort) {
+        if (publicUrl != null) {
+            return List.of(asOrigin(publicUrl));
+        }
+        return PageHost.reachedAt(shell().worlds(), host).stream()
+                .map(address -> "http://" + address + ":" + doorPort)
+                .toList();
     }
 
     private void serve(HostSession session, BrowserRooms rooms, Door door, String password, Console console) {
-        rooms.doors(reachedAt().stream()
-                .map(address -> "http://" + address + ":" + door.port())
-                .toList());
+        List<String> doors = reachedAt(String.valueOf(door.port()));
+        rooms.doors(doors);
         OpenDocument document = rooms.keep(room, password).orElseThrow();
-        String url = "http://" + reachedAt().getFirst() + ":" + door.port() + "/" + encoded(room)
+        String url = doors.getFirst() + "/" + encoded(room)
                 + (password.isEmpty() ? "" : "#" + encoded(password));
         console.result(
                 () -> JsonLine.event("page")

@@ -83,4 +83,13 @@ class CursorsCommandTest {
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("--secret-file", "256");
     }
+
+    @Test
+    void behind_a_proxy_others_are_invited_to_the_public_address() throws Exception {
+        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json", "--public-url", "https://Example.org:443/");
+        Map<String, Object> page = Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
+        assertThat(page).containsEntry("url", "https://example.org/lobby");
+        assertThat(get("http://127.0.0.1:" + page.get("port") + "/-/invite.json")).isEqualTo("{\"address\":\"https://example.org\"}");
+        running.stop();
+    }
 }

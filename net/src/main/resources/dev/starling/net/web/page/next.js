@@ -1,12 +1,13 @@
 // Lets a provider of y-websocket go on with the next peer of its room when one is gone:
 //   import { findNext } from 'http://HOST:PORT/-/next.js'
 //   findNext(provider)
-import { PIECE, joining } from './way.js'
+import { PIECE, isUsable, joining } from './way.js'
 
 const DOORS = 65, DOORS_MAX = 32
 
 export function findNext(provider) {
-  let doors = [provider.serverUrl]
+  const first = provider.serverUrl
+  let doors = [first]
   provider.messageHandlers[DOORS] = (_answer, message) => {
     const uint = () => {
       const low = message.arr[message.pos++]
@@ -16,7 +17,7 @@ export function findNext(provider) {
       const length = uint()
       return new TextDecoder().decode(message.arr.subarray(message.pos, (message.pos += length))).replace(/^http/, 'ws')
     })
-    doors = [...new Set([provider.serverUrl, ...told, ...doors])].slice(0, DOORS_MAX)
+    doors = [...new Set([provider.serverUrl, ...told.filter(door => isUsable(door, first)), ...doors])].slice(0, DOORS_MAX)
   }
   const ask = () => {
     if (!provider.wsconnected) return

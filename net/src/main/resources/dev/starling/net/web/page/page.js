@@ -1,5 +1,6 @@
 // The page of a room: a drawing board, a text and a chat in one document, with everybody's cursors above.
 import { COLOURS, colourOf, enter, nameOf, rename, short, showCursors } from './cursors.js'
+import { isUsable } from './way.js'
 
 const $ = id => document.getElementById(id)
 const name = decodeURIComponent(location.pathname.slice(1)) || 'lobby'
@@ -53,9 +54,11 @@ $('open').addEventListener('submit', event => {
 
 $('share').addEventListener('click', async () => {
   const ask = path => fetch(`${room.server}/-/${path}`).then(answer => (answer.ok ? answer.text() : ''), () => '')
-  const origin = JSON.parse((await ask('invite.json')) || '{}').address || room.server
+  const { address } = JSON.parse((await ask('invite.json')) || '{}')
+  // Behind a proxy a peer may know its inner address alone, which is in its picture, too.
+  const origin = isUsable(address, location.origin) ? address : room.server
   $('address').value = `${origin}/${encodeURIComponent(name)}${location.hash}`
-  const picture = await ask(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name) + location.hash)}`)
+  const picture = address && address !== origin ? '' : await ask(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name) + location.hash)}`)
   $('code').hidden = !picture
   $('code').src = `data:image/svg+xml,${encodeURIComponent(picture)}`
   const query = `room=${encodeURIComponent(name)}${room.password ? `&password=${encodeURIComponent(room.password)}` : ''}`

@@ -1,5 +1,5 @@
 // A room at any Starling peer: who is here, where they point, and a document. It speaks y-websocket's protocol, and three messages more.
-import { PIECE, joining } from './way.js'
+import { PIECE, isUsable, joining } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
 const RENEWAL_MS = 15000
@@ -64,6 +64,7 @@ export class Room extends EventTarget {
   #clocks = new Map()
   #clock = 0
   #shown = {}
+  #first
   #doors = []
   #at = 0
   #failures = 0
@@ -86,6 +87,7 @@ export class Room extends EventTarget {
     super()
     this.name = name
     this.password = password
+    this.#first = server
     this.#doors = [server]
     addEventListener('pagehide', event => event.persisted || this.leave())
     setInterval(() => this.#look(), 1000)
@@ -104,7 +106,13 @@ export class Room extends EventTarget {
 
   #connect() {
     const query = this.password ? `?password=${encodeURIComponent(this.password)}` : ''
-    const socket = new WebSocket(`${this.server.replace(/^http/, 'ws')}/${encodeURIComponent(this.name)}${query}`)
+    let socket
+    try {
+      socket = new WebSocket(`${this.server.replace(/^http/, 'ws')}/${encodeURIComponent(this.name)}${query}`)
+    } catch {
+      // The browser forbids this door.
+      return this.#next()
+    }
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
     this.#heardMs = performance.now()
@@ -141,7 +149,11 @@ export class Room extends EventTarget {
       this.#tell('refused', { code, reason })
       return
     }
-    // The next one, which is there already: the others in the room should not see us go.
+    this.#next()
+  }
+
+  /** The next one, which is there already: the others in the room should not see us go. */
+  #next() {
     this.#at++
     const wait = this.#failures++ < this.#doors.length ? 50 * Math.random() : Math.min(2500, 200 * 2 ** (this.#failures - this.#doors.length))
     setTimeout(() => this.#over || this.#connect(), wait)
@@ -265,7 +277,7 @@ export class Room extends EventTarget {
     const doors = []
     for (let left = message.uint(); left > 0; left--) doors.push(message.text())
     const here = this.server
-    this.#doors = [here, ...new Set([...doors, ...this.#doors].filter(door => door !== here))].slice(0, 32)
+    this.#doors = [here, ...new Set([...doors.filter(door => isUsable(door, this.#first)), ...this.#doors].filter(door => door !== here))].slice(0, 32)
     this.#at = 0
     this.#tell('status')
   }

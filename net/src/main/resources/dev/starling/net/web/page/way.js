@@ -18,3 +18,13 @@ export function joining(whole) {
     whole(all)
   }
 }
+
+/** Whether one may go on at a door. Browsers let no page with TLS go on without, and who began with TLS wants no less. */
+export function isUsable(door, first) {
+  const secure = address => /^(https|wss):/.test(address)
+  try {
+    return secure(new URL(door).protocol) || !(secure(first) || secure(globalThis.location?.protocol))
+  } catch {
+    return false
+  }
+}
