@@ -301,6 +301,18 @@ await check('behind a proxy with TLS a page keeps to doors with TLS, and goes on
   await until('she is at the second', () => ann.evaluate(door => starlingRoom.connected && starlingRoom.server === door, at(other)))
 })
 
+await check('a room that one peer had alone lives on, with a cursor that rests', async () => {
+  const [first, second] = await peers(2, 'lobby')
+  const ann = await page(`${first.origin}/attic`)
+  await ann.fill('#text', 'only here')
+  await ann.mouse.move(240, 400)
+  await until('she knows of the second', () => ann.evaluate(() => starlingRoom.doors.length === 2))
+  first.kill()
+  const ben = await page(`${second.origin}/attic`)
+  await until('the text is there', async () => (await ben.inputValue('#text')) === 'only here')
+  await until('and her cursor', async () => (await ben.locator('.cursor:not(.new)').count()) === 1, 10000)
+})
+
 await check('20 pages at 5 peers: every cursor and edit arrives, also after a peer was killed', async () => {
   const PAGES = 20, MOVES = 30, EVERY_MS = 100
   const serving = await peers(5, 'crowd')
@@ -320,10 +332,11 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
     }
     setTimeout(move, 1000 + Math.random() * everyMs)
   }, [number, MOVES, EVERY_MS])))
-  await until('the last place of each has come to all', async () => {
-    const seen = await Promise.all(pages.map(one => one.evaluate(last => new Set(got.filter(([, count]) => count === last).map(([from]) => from)).size, MOVES - 1)))
+  const allHave = place => until(`place ${place} of each has come to all`, async () => {
+    const seen = await Promise.all(pages.map(one => one.evaluate(last => new Set(got.filter(([, count]) => count === last).map(([from]) => from)).size, place)))
     return seen.every(count => count === PAGES - 1)
   }, 60000)
+  await allHave(MOVES - 1)
   const edit = (one, word) => one.evaluate(async text => { (await starlingRoom.document()).getText('text').insert(0, text) }, word)
   await Promise.all(pages.map((one, number) => edit(one, `a${number} `)))
   serving[1].kill()
@@ -334,6 +347,8 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
   await until('all have every edit', async () => (await Promise.all(pages.map(words))).every(text => text === wanted), 60000)
   await until('all are there', async () => (await Promise.all(pages.map(people))).every(count => count === PAGES), 60000)
   const healed = Date.now() - killed
+  await Promise.all(pages.map((one, number) => one.evaluate(bytes => starlingRoom.glimpse(...bytes), [0, 0, number, 0, MOVES])))
+  await allHave(MOVES)
   await pages[7].context().close()
   await allSee(pages.filter((_, number) => number !== 7), PAGES - 1)
   return `all equal ${healed} ms after the kill`

@@ -307,10 +307,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             long client = from.clients.iterator().next();
             if (presences.glimpse(client, from, glimpse)) {
                 // At once: they gather for their browsers themselves.
-                neighbours.forEach((neighbour, near) -> {
-                    near.owe(List.of(client));
-                    tellGlimpses(neighbour, near, env);
-                });
+                tellNeighbours(List.of(client), env);
             }
         }
     }
@@ -447,6 +444,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             if (somebody || greeting) {
                 publish(presences.states(ours), allNear() ? Map.of() : presences.glimpses(ours), env);
             }
+            // A glimpse that has overtaken the first word of its client was not taken.
+            tellNeighbours(ours, env);
             Delivery.alive(visitors.values(), env);
             greeting = false;
             wordNs = now + config.wordNs();
@@ -477,6 +476,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             doorsChanged = false;
             send(visitors.values(), visitor -> visitor.wantsDoors, RoomMessages.doors(doors()), env);
         }
+    }
+
+    private void tellNeighbours(List<Long> of, Env<? super RoomOutput> env) {
+        neighbours.forEach((neighbour, near) -> {
+            near.owe(of);
+            tellGlimpses(neighbour, near, env);
+        });
     }
 
     private void tellGlimpses(List<Long> of, Env<? super RoomOutput> env) {

@@ -483,4 +483,15 @@ class RoomMachineTest {
         String whole = sentTo(2).getFirst();
         assertThat(sentTo(1)).containsExactly("4200" + whole.substring(0, 32 << 10), "4201" + whole.substring(32 << 10), "4200");
     }
+
+    @Test
+    void a_glimpse_is_said_again_to_neighbours_who_may_not_have_known_its_client() {
+        give(new RoomInput.Near(OTHER, true));
+        give(new RoomInput.Entered(1));
+        shows(1, 10, 1, "{}");
+        say(1, "40 01");
+        nowNs += 2 * SECOND;
+        give(new RoomInput.Tick());
+        assertThat(glimpsed()).containsExactly(Map.of(10L, Bytes.fromHex("01")));
+    }
 }

@@ -121,7 +121,7 @@ export class Room extends EventTarget {
       this.#taken = 0
       this.#send(new Writer().uint(PIECE))
       this.#send(new Writer().uint(GLIMPSE))
-      this.#showAgain()
+      this.#comeBack()
       this.#greet()
       this.#tell('status')
     }
@@ -216,6 +216,12 @@ export class Room extends EventTarget {
     this.#tell('people')
   }
 
+  /** Where we point is forgotten with us. */
+  #comeBack() {
+    this.#showAgain()
+    if (this.#glimpse) this.glimpse(...this.#glimpse)
+  }
+
   #heard(message) {
     switch (message.uint()) {
       case SYNC: return this.#sync(message)
@@ -232,7 +238,7 @@ export class Room extends EventTarget {
         if (state === null && clock >= this.#clock) {
           // Others take us for gone.
           this.#clock = clock
-          this.#showAgain()
+          this.#comeBack()
         }
         continue
       }
