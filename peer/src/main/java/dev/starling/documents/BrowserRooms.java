@@ -125,7 +125,9 @@ public final class BrowserRooms implements AutoCloseable {
         if (room.isEmpty() || room.length() > NAME_CHARS_MAX) {
             return "a room's name has 1 to " + NAME_CHARS_MAX + " characters";
         }
-        return password.length() > PASSWORD_CHARS_MAX ? "a password has at most " + PASSWORD_CHARS_MAX + " characters" : "";
+        return password.length() > PASSWORD_CHARS_MAX
+                ? "a password has at most " + PASSWORD_CHARS_MAX + " characters"
+                : "";
     }
 
     /** A client of {@code y-webrtc} wants to find others; nothing where its password, which may be empty, does not let it in. */
@@ -160,7 +162,9 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     private void tellDoors(Held room) {
-        room.document.presence(options.limits()).give(new RoomInput.Doors(doors != null ? doors : List.copyOf(listening)));
+        room.document
+                .presence(options.limits())
+                .give(new RoomInput.Doors(doors != null ? doors : List.copyOf(listening)));
     }
 
     /**
@@ -169,7 +173,9 @@ public final class BrowserRooms implements AutoCloseable {
      */
     private void tellSpareDoors(Key key, Held room) {
         List<String> spare = rooms.entrySet().stream()
-                .filter(other -> !room.kept && other.getValue().kept && other.getKey().password.equals(key.password))
+                .filter(other -> !room.kept
+                        && other.getValue().kept
+                        && other.getKey().password.equals(key.password))
                 .flatMap(other -> other.getValue().document.presence(options.limits()).doors().stream())
                 .distinct()
                 .limit(SPARE_DOORS_MAX)

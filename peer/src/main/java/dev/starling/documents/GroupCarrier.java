@@ -203,7 +203,8 @@ final class GroupCarrier {
     }
 
     private void answer(Bytes member, byte[] mark, byte[] vector, boolean asksBack) {
-        byte[] lacking = document.locked(open -> Arrays.equals(mark(open), mark) ? new byte[0] : open.difference(vector));
+        byte[] lacking =
+                document.locked(open -> Arrays.equals(mark(open), mark) ? new byte[0] : open.difference(vector));
         if (lacking.length > 0 && asksBack) {
             ask(member, LAST_QUESTION);
         }

@@ -481,7 +481,8 @@ class RoomMachineTest {
         give(new RoomInput.Tick());
         assertThat(sentTo(2)).hasSize(1);
         String whole = sentTo(2).getFirst();
-        assertThat(sentTo(1)).containsExactly("4200" + whole.substring(0, 32 << 10), "4201" + whole.substring(32 << 10), "4200");
+        assertThat(sentTo(1))
+                .containsExactly("4200" + whole.substring(0, 32 << 10), "4201" + whole.substring(32 << 10), "4200");
     }
 
     @Test

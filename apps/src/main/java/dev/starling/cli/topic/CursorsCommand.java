@@ -135,8 +135,9 @@ public final class CursorsCommand extends CliCommand {
                 ? SecretFile.read(secret, this)
                 : SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
         if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
-            throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has " + password.length()
-                    + " characters; browsers come in with at most " + BrowserRooms.PASSWORD_CHARS_MAX);
+            throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
+                    + password.length() + " characters; browsers come in with at most "
+                    + BrowserRooms.PASSWORD_CHARS_MAX);
         }
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
@@ -250,8 +251,7 @@ public final class CursorsCommand extends CliCommand {
         List<String> doors = reachedAt(String.valueOf(door.port()));
         rooms.doors(doors);
         OpenDocument document = rooms.keep(room, password).orElseThrow();
-        String url = doors.getFirst() + "/" + encoded(room)
-                + (password.isEmpty() ? "" : "#" + encoded(password));
+        String url = doors.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
         console.result(
                 () -> JsonLine.event("page")
                         .with("room", room)

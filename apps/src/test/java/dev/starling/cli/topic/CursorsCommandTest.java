@@ -79,17 +79,29 @@ class CursorsCommandTest {
     @Test
     void a_secret_with_which_no_browser_comes_in_is_refused_at_the_start(@TempDir Path folder) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "x".repeat(257));
-        Result result = new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--secret-file", secret.toString());
+        Result result =
+                new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--secret-file", secret.toString());
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("--secret-file", "256");
     }
 
     @Test
     void behind_a_proxy_others_are_invited_to_the_public_address() throws Exception {
-        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json", "--public-url", "https://Example.org:443/");
-        Map<String, Object> page = Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
+        Running running = new Cli()
+                .start(
+                        "cursors",
+                        "--host",
+                        "127.0.0.1",
+                        "--port",
+                        "0",
+                        "--json",
+                        "--public-url",
+                        "https://Example.org:443/");
+        Map<String, Object> page =
+                Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
         assertThat(page).containsEntry("url", "https://example.org/lobby");
-        assertThat(get("http://127.0.0.1:" + page.get("port") + "/-/invite.json")).isEqualTo("{\"address\":\"https://example.org\"}");
+        assertThat(get("http://127.0.0.1:" + page.get("port") + "/-/invite.json"))
+                .isEqualTo("{\"address\":\"https://example.org\"}");
         running.stop();
     }
 }

@@ -89,7 +89,8 @@ final class WsHandshake {
 
     static String answer(String key, String subprotocol) {
         return "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: "
-                + accept(key) + (subprotocol.isEmpty() ? "" : "\r\nSec-WebSocket-Protocol: " + subprotocol) + "\r\n\r\n";
+                + accept(key) + (subprotocol.isEmpty() ? "" : "\r\nSec-WebSocket-Protocol: " + subprotocol)
+                + "\r\n\r\n";
     }
 
     static String refusal(HttpException why) {

@@ -125,7 +125,8 @@ public final class WebDoor implements AutoCloseable {
         boolean alone = own.stream().allMatch(IpAddress::isLoopback);
         return own.stream()
                 .filter(address -> alone || !address.isLoopback())
-                .map(address -> "http://" + (address.v4() ? address.toString() : "[" + address + "]") + ":" + socket.getLocalPort())
+                .map(address -> "http://" + (address.v4() ? address.toString() : "[" + address + "]") + ":"
+                        + socket.getLocalPort())
                 .toList();
     }
 

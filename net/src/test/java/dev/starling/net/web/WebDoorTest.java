@@ -249,7 +249,9 @@ class WebDoorTest {
     @Test
     void what_is_refused_while_the_connection_stays_is_told_too() throws InterruptedException {
         connect("/", new Client()).sendText("x".repeat(20_000), true).join();
-        connect("/plan", new Client()).sendBinary(ByteBuffer.wrap(new byte[] {99}), true).join();
+        connect("/plan", new Client())
+                .sendBinary(ByteBuffer.wrap(new byte[] {99}), true)
+                .join();
         await(() -> refused.size() == 2);
         assertThat(refused)
                 .containsExactlyInAnyOrder(
@@ -269,8 +271,11 @@ class WebDoorTest {
     @Test
     void a_door_tells_its_rooms_where_it_is() throws InterruptedException {
         Client client = new Client();
-        connect("/plan", client).sendBinary(ByteBuffer.wrap(new byte[] {65}), true).join();
+        connect("/plan", client)
+                .sendBinary(ByteBuffer.wrap(new byte[] {65}), true)
+                .join();
         await(() -> client.messages.stream()
-                .anyMatch(message -> new String(message, StandardCharsets.UTF_8).endsWith("http://127.0.0.1:" + door.port())));
+                .anyMatch(message ->
+                        new String(message, StandardCharsets.UTF_8).endsWith("http://127.0.0.1:" + door.port())));
     }
 }
