@@ -1,5 +1,5 @@
 """The measurements of ./bench."""
-import filecmp, os, shutil, statistics, subprocess, sys, tempfile, threading, time
+import contextlib, filecmp, os, shutil, statistics, subprocess, sys, tempfile, threading, time
 
 STARLING = os.environ['STARLING']
 MIB = int(sys.argv[1]) if len(sys.argv) > 1 else 1024
@@ -44,17 +44,19 @@ def starling(at, place, *peers, utp=''):
 
 def run(program, seeds, peer_program=None, utp=''):
     """Seconds, and the CPU time and memory of the peer that fetches from seeds that have just begun."""
-    return runs_of(1, program, seeds, peer_program, utp)[0]
+    with seeding(program, seeds, utp) as addresses:
+        return fetch(peer_program or program, addresses, utp)
 
 
-def runs_of(count, program, seeds, peer_program=None, utp=''):
-    """The same for so many peers, one after the other, from the same seeds."""
-    addresses = [f'81.2.3.{i + 2}' for i in range(seeds)]
+@contextlib.contextmanager
+def seeding(program, seeds, utp='', first=2):
+    """The addresses of so many seeds, which are up meanwhile."""
+    addresses = [f'81.2.3.{first + i}' for i in range(seeds)]
     giving = [subprocess.Popen(program(at, folder, utp=utp), stdout=subprocess.PIPE, text=True) for at in addresses]
     try:
         for one in giving:
             one.stdout.readline()
-        return [fetch(peer_program or program, addresses, utp) for _ in range(count)]
+        yield addresses
     finally:
         for one in giving:
             one.terminate()
@@ -108,16 +110,18 @@ try:
     print(f'{MIB} MiB, {REPETITIONS} repetitions, load {os.getloadavg()[0]:.1f}; median (least–most)')
     print(f'{"":36}{"MB/s":>18}{"CPU of the peer, s":>22}{"its memory, MiB":>20}')
     measured = {}
-    for seeds in 1, 4:
-        results = {libtorrent: [], starling: []}
-        for _ in range(REPETITIONS):
-            for program in results:
-                results[program].append(run(program, seeds))
-        for program, runs in results.items():
-            measured[program, seeds] = row(f'{program.__name__}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
+    # All that is compared takes turns: a shared machine changes its speed within minutes.
+    results = {(program, seeds): [] for seeds in (1, 4) for program in (libtorrent, starling, 'warm')}
+    with seeding(starling, 4, first=6) as warm:
         # Until each seed has given the file twice, its compiler takes turns with who fetches.
-        warm = runs_of(2 * seeds + REPETITIONS, starling, seeds)[2 * seeds:]
-        measured['warm', seeds] = row(f'… where the {"seed is" if seeds == 1 else "seeds are"} warm', MIB, warm)
+        for at in 2 * warm:
+            fetch(starling, [at], '')
+        for _ in range(REPETITIONS):
+            for (program, seeds), runs in results.items():
+                runs.append(fetch(starling, warm[:seeds], '') if program == 'warm' else run(program, seeds))
+    for (program, seeds), runs in results.items():
+        name = '… warm' if program == 'warm' else program.__name__
+        measured[program, seeds] = row(f'{name}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
     # Starling speaks uTP with those who let no connection in.
     subprocess.run(['nft', NO_TCP], check=True)
     make(UTP_MIB)
@@ -138,6 +142,7 @@ warm_one, warm_four = (statistics.median(measured['warm', seeds][0]) for seeds i
 by_utp = statistics.median(measured.get((starling, starling), [[0]])[0])
 sys.exit(not all([
     aim("one seed, over libtorrent's best run", one / max(measured[libtorrent, 1][0]), 1.1),
+    aim("four seeds, over libtorrent's best run with one", four / max(measured[libtorrent, 1][0]), 0.99),
     aim('four seeds, over one', four / one, 0.9),
     aim('four warm seeds, over one', warm_four / warm_one, 0.9),
     aim('256 MB, over the most memory', 256e6 / (max(measured[starling, 1][1] + measured[starling, 4][1]) * 2 ** 20), 1),

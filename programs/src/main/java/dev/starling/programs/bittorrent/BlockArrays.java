@@ -9,36 +9,43 @@ import org.jspecify.annotations.Nullable;
  * processor. From any thread.
  */
 final class BlockArrays {
-    /** The body of a message with a block of the usual length. */
-    static final int BYTES = WireCodec.DATA_HEAD_BYTES - Integer.BYTES + (16 << 10);
+    /** What the body of a message has beside its block. */
+    private static final int HEAD_BYTES = WireCodec.DATA_HEAD_BYTES - Integer.BYTES;
 
-    private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
-    private final int spareMax;
+    private final ArrayDeque<byte[]> usual = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> longer = new ArrayDeque<>();
+    private final long keptBytes;
 
-    /** @param keptBytes so much is kept at most while nobody needs it */
+    /** @param keptBytes so much of each length is kept at most while nobody needs it */
     BlockArrays(long keptBytes) {
-        spareMax = (int) (keptBytes / BYTES);
+        this.keptBytes = keptBytes;
+    }
+
+    private @Nullable ArrayDeque<byte[]> spare(int length) {
+        return switch (length - HEAD_BYTES) {
+            case WireCodec.BLOCK_BYTES -> usual;
+            case WireCodec.LONG_BLOCK_BYTES -> longer;
+            default -> null;
+        };
     }
 
     /** One of this length, with any content. */
-    byte[] take(int length) {
-        byte[] kept = length == BYTES ? last() : null;
-        return kept == null ? new byte[length] : kept;
-    }
-
-    private synchronized byte @Nullable [] last() {
-        return spare.pollLast();
+    synchronized byte[] take(int length) {
+        ArrayDeque<byte[]> spare = spare(length);
+        return spare == null || spare.isEmpty() ? new byte[length] : spare.removeLast();
     }
 
     /** Nobody uses it any more. */
     synchronized void giveBack(byte[] array) {
-        if (array.length == BYTES && spare.size() < spareMax) {
+        ArrayDeque<byte[]> spare = spare(array.length);
+        if (spare != null && (long) spare.size() * array.length < keptBytes) {
             spare.addLast(array);
         }
     }
 
     /** No more blocks will come. */
     synchronized void clear() {
-        spare.clear();
+        usual.clear();
+        longer.clear();
     }
 }

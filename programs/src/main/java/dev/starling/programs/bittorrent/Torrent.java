@@ -79,7 +79,7 @@ public final class Torrent implements AutoCloseable {
     private volatile boolean wholeBefore;
 
     private final Consumer<Torrent> completed;
-    private final BlockArrays arrays = new BlockArrays(TorrentDisk.BEHIND_BYTES);
+    private final BlockArrays arrays = new BlockArrays(2 * TorrentDisk.BEHIND_BYTES);
     private final Swarm swarm = new Swarm();
     private final WebSeeds webSeeds;
 

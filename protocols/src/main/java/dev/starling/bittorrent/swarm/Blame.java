@@ -72,6 +72,11 @@ final class Blame {
         return guilty;
     }
 
+    /** Whether blocks are compared, for which they have to be equally long. */
+    boolean isWatchful() {
+        return watchful;
+    }
+
     boolean isBanned(Partner partner) {
         return wrong.getOrDefault(partner.home, 0) >= WRONG_MAX;
     }

@@ -1,9 +1,13 @@
 package dev.starling.bittorrent.swarm;
 
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.bittorrent.wire.WireMessage.Block;
 import dev.starling.core.Env;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** What others are asked for, and what comes of it. */
@@ -12,6 +16,9 @@ final class Downloads {
     private static final long SLOW_NS = 20_000_000_000L;
 
     private static final long UNASKED_MAX = 4 << 20;
+
+    /** Who fills a window of so many blocks, some 2 MB a second, is asked for long ones where he gives them. */
+    private static final int FAST_WINDOW = 256;
 
     private final Collection<Partner> partners;
     private final Blame blame;
@@ -43,7 +50,11 @@ final class Downloads {
     }
 
     void ask(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
-        int window = partner.slow ? 1 : Math.min(partner.window, partner.asksMax);
+        int blocks = partner.slow ? 1 : Math.min(partner.window, partner.asksMax);
+        int together = blocks >= FAST_WINDOW && partner.blockBytesMax >= WireCodec.LONG_BLOCK_BYTES
+                ? WireCodec.LONG_BLOCK_BYTES / Picker.BLOCK_BYTES
+                : 1;
+        int window = blocks / together;
         // Several at a time, so that they leave together.
         if (partner.choked || !partner.interested || partner.asked.size() > window - window / 4 - 1) {
             return;
@@ -52,7 +63,7 @@ final class Downloads {
             partner.cameAtNs = env.nowNs();
         }
         while (partner.asked.size() < window) {
-            Optional<Block> next = picker.next(partner, env.random());
+            Optional<Block> next = picker.next(partner, together, env.random());
             if (next.isEmpty()) {
                 return;
             }
@@ -86,20 +97,48 @@ final class Downloads {
      * @return whether that is in order: somebody may send what nobody asked him for
      */
     boolean came(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
-        Block block = new Block(data.piece(), data.begin(), data.length());
         received += data.length();
-        if (from.late.remove(block)) {
-            // It has crossed our word that we do not want it any more, or was given up too soon.
-            if (!picker.reclaim(block)) {
-                wasted += data.length();
-                return true;
-            }
-        } else if (!from.asked.remove(block)) {
+        boolean asked = from.asked.remove(block(data));
+        if (!asked && !from.late.remove(block(data))) {
             return unasked(from, data.length());
         }
+        // What is late has crossed our word that we do not want it any more, or was given up too soon: parts of it may
+        // be here.
+        for (WireMessage.Data part : asked && !blame.isWatchful() ? List.of(data) : usualBlocks(data)) {
+            if (asked || picker.reclaim(block(part))) {
+                take(from, part, picker, env);
+            } else {
+                wasted += part.length();
+            }
+        }
+        ask(from, picker, env);
+        return true;
+    }
+
+    private static Block block(WireMessage.Data data) {
+        return new Block(data.piece(), data.begin(), data.length());
+    }
+
+    private static List<WireMessage.Data> usualBlocks(WireMessage.Data data) {
+        if (data.length() <= Picker.BLOCK_BYTES) {
+            return List.of(data);
+        }
+        List<WireMessage.Data> parts = new ArrayList<>();
+        for (int at = 0; at < data.length(); at += Picker.BLOCK_BYTES) {
+            int from = data.offset() + at;
+            byte[] bytes =
+                    Arrays.copyOfRange(data.bytes(), from, Math.min(from + Picker.BLOCK_BYTES, data.bytes().length));
+            parts.add(new WireMessage.Data(data.piece(), data.begin() + at, bytes, 0));
+        }
+        return parts;
+    }
+
+    private void take(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
+        Block block = block(data);
+        int blocks = Math.ceilDiv(data.length(), Picker.BLOCK_BYTES);
         from.gaveNow += data.length();
-        from.came++;
-        from.window += from.growing ? 1 : 0;
+        from.came += blocks;
+        from.window += from.growing ? blocks : 0;
         from.cameAtNs = env.nowNs();
         from.tradedAtNs = env.nowNs();
         from.slow = false;
@@ -112,21 +151,26 @@ final class Downloads {
             case NEW -> env.out(new TorrentOutput.Write(data));
             case NEW_ASKED_OF_MORE -> {
                 env.out(new TorrentOutput.Write(data));
-                for (Partner other : partners) {
-                    if (other.asked.remove(block)) {
-                        picker.release(block);
-                        other.late(block);
-                        other.say(new WireMessage.Cancel(block), env);
-                        ask(other, picker, env);
-                    }
-                }
+                partners.forEach(other -> letOff(other, block, picker, env));
             }
         }
         if (picker.whole(data.piece())) {
             env.out(new TorrentOutput.Check(data.piece()));
         }
-        ask(from, picker, env);
-        return true;
+    }
+
+    /** They need not bring anything that has a part of this block. */
+    private void letOff(Partner other, Block came, Picker picker, Env<? super TorrentOutput> env) {
+        List<Block> needless = other.asked.stream().filter(came::overlaps).toList();
+        for (Block block : needless) {
+            other.asked.remove(block);
+            picker.release(block);
+            other.late(block);
+            other.say(new WireMessage.Cancel(block), env);
+        }
+        if (!needless.isEmpty()) {
+            ask(other, picker, env);
+        }
     }
 
     boolean unasked(Partner from, int bytes) {

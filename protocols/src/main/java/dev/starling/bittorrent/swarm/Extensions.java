@@ -3,6 +3,7 @@ package dev.starling.bittorrent.swarm;
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
 import dev.starling.bittorrent.PackedPeers;
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +30,9 @@ final class Extensions {
     private static final int TOLD_MAX = 50;
     private static final int ASKS_MAX = 500;
 
+    /** A key of our own: the longest block that is given, in bytes. */
+    private static final String BLOCK_MAX = "starling_block";
+
     private Extensions() {}
 
     /** What we can, and what we are. */
@@ -42,6 +46,7 @@ final class Extensions {
         all.put("m", Bencode.table(kinds));
         all.put("v", Bencode.text("Starling"));
         all.put("reqq", Bencode.number(ASKS_MAX));
+        all.put(BLOCK_MAX, Bencode.number(WireCodec.LONG_BLOCK_BYTES));
         if (metadataBytes > 0) {
             all.put("metadata_size", Bencode.number(metadataBytes));
         }
@@ -63,6 +68,7 @@ final class Extensions {
         partner.contactsKind = (int) kinds.number("ut_pex", partner.contactsKind) & 0xff;
         partner.metadataBytes = Math.clamp(said.number("metadata_size", partner.metadataBytes), 0, Integer.MAX_VALUE);
         partner.asksMax = Math.clamp(said.number("reqq", partner.asksMax), 1, ASKS_MAX);
+        partner.blockBytesMax = said.number(BLOCK_MAX, partner.blockBytesMax);
         return Math.clamp(said.number("p", partner.reachedAt), 0, 65_535);
     }
 

@@ -78,6 +78,7 @@ final class Partner implements Slots.Candidate {
     boolean dhtTold;
     int reachedAt;
     int asksMax = 250;
+    long blockBytesMax = Picker.BLOCK_BYTES;
     final Set<Endpoint> toldOf = new LinkedHashSet<>();
 
     long heardAtNs;

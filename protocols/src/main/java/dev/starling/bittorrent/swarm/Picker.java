@@ -1,6 +1,7 @@
 package dev.starling.bittorrent.swarm;
 
 import dev.starling.bittorrent.Metainfo;
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.wire.WireMessage.Block;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Picker {
     static final int NONE = -1;
-    static final int BLOCK_BYTES = 16 << 10;
+    static final int BLOCK_BYTES = WireCodec.BLOCK_BYTES;
     /** The first pieces are chosen by luck: what is rare comes slowly, and one needs something to give. */
     private static final int FIRST = 4;
 
@@ -62,9 +63,13 @@ final class Picker {
             free = blocks;
         }
 
+        boolean isFree(int number) {
+            return number < askers.length && askers[number] == 0 && !came.get(number);
+        }
+
         int nextFree() {
             for (int i = 0; i < askers.length; i++) {
-                if (askers[i] == 0 && !came.get(i)) {
+                if (isFree(i)) {
                     return i;
                 }
             }
@@ -118,6 +123,11 @@ final class Picker {
 
     /** What this partner is to give next. */
     Optional<Block> next(Partner partner, RandomGenerator random) {
+        return next(partner, 1, random);
+    }
+
+    /** The same as one long block, of up to so many that follow each other. */
+    Optional<Block> next(Partner partner, int blocksMax, RandomGenerator random) {
         Begun chosen = begun.get(partner.giving);
         if (chosen == null || chosen.free == 0 || (fromOne.get(chosen.piece) && chosen.giver != partner.peer)) {
             chosen = choose(partner, random);
@@ -127,15 +137,26 @@ final class Picker {
         }
         partner.giving = chosen.piece;
         chosen.giver = partner.peer;
-        int number = chosen.nextFree();
-        chosen.askers[number]++;
-        chosen.free--;
-        return Optional.of(block(chosen.piece, number));
+        int first = chosen.nextFree();
+        int count = 0;
+        while (count < blocksMax && chosen.isFree(first + count)) {
+            chosen.askers[first + count++]++;
+        }
+        chosen.free -= count;
+        return Optional.of(block(chosen.piece, first, count));
     }
 
-    private Block block(int piece, int number) {
-        int begin = number * BLOCK_BYTES;
-        return new Block(piece, begin, Math.min(BLOCK_BYTES, bytesOf(piece) - begin));
+    private Block block(int piece, int first, int count) {
+        int begin = first * BLOCK_BYTES;
+        return new Block(piece, begin, Math.min(count * BLOCK_BYTES, bytesOf(piece) - begin));
+    }
+
+    private static int first(Block block) {
+        return block.begin() / BLOCK_BYTES;
+    }
+
+    private static int behind(Block block) {
+        return Math.ceilDiv(block.begin() + block.length(), BLOCK_BYTES);
     }
 
     private @Nullable Begun choose(Partner partner, RandomGenerator random) {
@@ -200,7 +221,7 @@ final class Picker {
             for (int i = 0; i < one.askers.length; i++) {
                 if (one.askers[i] == 1 && !one.came.get(i)) {
                     one.askers[i]++;
-                    return Optional.of(block(one.piece, i));
+                    return Optional.of(block(one.piece, i, 1));
                 }
             }
         }
@@ -213,14 +234,13 @@ final class Picker {
         if (one == null) {
             return;
         }
-        int number = block.begin() / BLOCK_BYTES;
-        one.askers[number]--;
-        if (one.askers[number] == 0 && !one.came.get(number)) {
-            one.free++;
+        for (int number = first(block); number < behind(block); number++) {
+            one.askers[number]--;
+            one.free += one.isFree(number) ? 1 : 0;
         }
     }
 
-    /** Somebody brings a block after all that others may be asked for; whether it is still missing. */
+    /** Somebody brings a usual block after all that others may be asked for; whether it is still missing. */
     boolean reclaim(Block block) {
         Begun one = begun.get(block.piece());
         int number = block.begin() / BLOCK_BYTES;
@@ -251,15 +271,19 @@ final class Picker {
         NEW_ASKED_OF_MORE,
     }
 
+    /** A long block has to be new as a whole: who is asked for one is let off when a part of it comes from another. */
     Arrival came(Block block) {
         Begun one = begun.get(block.piece());
-        int number = block.begin() / BLOCK_BYTES;
-        if (one == null || one.came.get(number)) {
+        if (one == null || one.came.get(first(block))) {
             return Arrival.KNOWN;
         }
-        one.came.set(number);
-        one.askers[number]--;
-        return one.askers[number] > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
+        int behind = behind(block);
+        one.came.set(first(block), behind);
+        int others = 0;
+        for (int number = first(block); number < behind; number++) {
+            others += --one.askers[number];
+        }
+        return others > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
     }
 
     /** Whether all of a piece has come. */

@@ -1,5 +1,6 @@
 package dev.starling.bittorrent.swarm;
 
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.bittorrent.wire.WireMessage.Block;
 import dev.starling.core.Env;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** What others have asked for and get: as much at a time as a connection carries, and no more a second than we are to give. */
 final class Uploads {
     private static final int ASKS_MAX = 500;
-    private static final int BLOCK_BYTES_MAX = 128 << 10;
+    private static final int BLOCK_BYTES_MAX = WireCodec.LONG_BLOCK_BYTES;
     /** On its way to one peer at a time. */
     private static final int LEAVING_MAX = 1 << 20;
 

@@ -140,6 +140,7 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
         if (kind == UtpStream.RESET) {
             UtpStream reset = stream == null ? sayingWith(from, id) : stream;
             if (reset != null) {
+                reset.deliver(env);
                 end(reset, reset.isAllSaid() ? "finished" : "reset", env);
             }
             return;

@@ -6,8 +6,10 @@ import dev.starling.core.Env;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One stream: what is under way, what waits to leave, and what came too early. */
@@ -355,8 +357,7 @@ final class UtpStream {
     private void acked(int upTo, byte @Nullable [] bits, int delayUs, Env<? super DatagramOutput<UtpNews>> env) {
         int before = underWayBytes;
         int arrived = 0;
-        boolean some = false;
-        int last = 0;
+        List<Packet> passing = new ArrayList<>();
         for (Iterator<Packet> all = underWay.iterator(); all.hasNext(); ) {
             Packet packet = all.next();
             int behind = packet.seq - upTo - 2 & 0xffff;
@@ -366,8 +367,7 @@ final class UtpStream {
                 all.remove();
                 arrived += packet.payload.length;
                 underWayBytes -= packet.lost ? 0 : packet.payload.length;
-                some = true;
-                last = packet.seq;
+                passing.add(packet);
                 if (packet.sends == 1) {
                     measured((double) (env.nowNs() - packet.sentNs));
                 }
@@ -376,7 +376,7 @@ final class UtpStream {
                 break;
             }
         }
-        if (!some) {
+        if (passing.isEmpty()) {
             return;
         }
         repeats = 0;
@@ -385,18 +385,26 @@ final class UtpStream {
             ledbat.acked(arrived, delayUs, before, env.nowNs());
             tell(new UtpNews.Sent(number, arrived), env);
         }
-        repeat(last, env);
+        repeat(passing, env);
     }
 
-    /** What three later ones have passed is lost. */
-    private void repeat(int last, Env<? super DatagramOutput<UtpNews>> env) {
+    /** What three later ones have passed is lost, also where one acknowledgement tells of them all. */
+    private void repeat(List<Packet> arrived, Env<? super DatagramOutput<UtpNews>> env) {
+        int earlier = 0;
         for (Packet packet : underWay) {
-            if ((last - packet.seq & 0xffff) >= 0x8000) {
+            while (earlier < arrived.size() && (arrived.get(earlier).seq - packet.seq & 0xffff) >= 0x8000) {
+                earlier++;
+            }
+            if (earlier == arrived.size()) {
                 return;
             }
             // Those that were under way when it left again say nothing of its new copy.
             boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rttNs;
-            if (packet.lost || tooSoon || ++packet.passed < PASSED) {
+            if (packet.lost || tooSoon) {
+                continue;
+            }
+            packet.passed += arrived.size() - earlier;
+            if (packet.passed < PASSED) {
                 continue;
             }
             if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {
@@ -450,7 +458,7 @@ final class UtpStream {
         }
     }
 
-    private void deliver(Env<? super DatagramOutput<UtpNews>> env) {
+    void deliver(Env<? super DatagramOutput<UtpNews>> env) {
         deliverNs = Env.NEVER;
         if (reading && held.size() > 0) {
             tell(new UtpNews.Received(number, held.toByteArray()), env);

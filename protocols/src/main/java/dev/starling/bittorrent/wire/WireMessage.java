@@ -23,7 +23,12 @@ public sealed interface WireMessage {
     record AllOrNone(boolean all) implements WireMessage {}
 
     /** A part of a piece. */
-    record Block(int piece, int begin, int length) {}
+    record Block(int piece, int begin, int length) {
+        /** Whether the two have a byte in common. */
+        public boolean overlaps(Block other) {
+            return piece == other.piece && begin < other.begin + other.length && other.begin < begin + length;
+        }
+    }
 
     /** Give me this. */
     record Request(Block block) implements WireMessage {}

@@ -10,7 +10,7 @@ public final class WireReader {
     /** The pieces of the largest torrents, a bit each; metadata and blocks are shorter. */
     private static final int BODY_BYTES_MAX = 1 << 20;
     /** Memory for more than a block is taken only as it is filled. */
-    private static final int FIRST_BYTES = 20 << 10;
+    private static final int FIRST_BYTES = WireCodec.LONG_BLOCK_BYTES + WireCodec.DATA_HEAD_BYTES;
 
     private static final int LENGTH_BYTES = Integer.BYTES;
 

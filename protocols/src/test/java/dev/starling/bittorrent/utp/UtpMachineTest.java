@@ -218,4 +218,33 @@ class UtpMachineTest {
         assertThat(b.sent).hasSize(2);
         assertThat(b.received.size()).isEqualTo(20 * 1_380);
     }
+
+    @Test
+    void one_acknowledgement_of_three_later_packets_has_a_lost_one_repeated() {
+        connect();
+        a.wish(new UtpWish.Write(1, new byte[100_000]));
+        run(nowNs + 4 * SECOND);
+        a.wish(new UtpWish.Write(1, new byte[4 * 1_380]));
+        line.remove();
+        for (int i = 0; i < 3; i++) {
+            b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
+        }
+        a.sent.clear();
+        a.give(new DatagramInput.Received<>(0, b.at, b.sent.getLast().data()));
+
+        assertThat(a.sent).hasSize(1);
+    }
+
+    @Test
+    void what_came_just_before_a_reset_is_delivered() {
+        connect();
+        a.wish(new UtpWish.Write(1, new byte[9]));
+        a.wish(new UtpWish.Abort(1));
+        for (int i = 0; i < 2; i++) {
+            b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
+        }
+
+        assertThat(b.closed).containsExactly("reset");
+        assertThat(b.received.size()).isEqualTo(10);
+    }
 }
