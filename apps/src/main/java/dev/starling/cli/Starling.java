@@ -26,7 +26,7 @@ public final class Starling {
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
         if (args.length == 1 && args[0].equals("--train")) {
-            Training.run();
+            Training.run(worlds);
             System.exit(ExitCode.DONE);
         }
         if (Boolean.getBoolean("starling.bulk")) {

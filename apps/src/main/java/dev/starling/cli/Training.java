@@ -62,11 +62,18 @@ final class Training {
 
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
-    private Training() {}
+    private final RealWorlds real;
+    /** Has its reason already, so that a signal counts as the second one and ends the process. */
+    private final Stop impatient = new Stop();
+
+    private Training(RealWorlds real) {
+        this.real = real;
+        impatient.with(ExitCode.FAILED);
+    }
 
     /** Goes through the kind of work that {@code -Dstarling.train} names: one for each of the launcher's recordings. */
-    static void run() {
-        Training training = new Training();
+    static void run(RealWorlds worlds) {
+        Training training = new Training(worlds);
         String part = System.getProperty("starling.train", "");
         try {
             switch (part) {
@@ -271,8 +278,6 @@ final class Training {
 
     /** The real ones, with stops for Ctrl-C. */
     private final class StoppableWorlds implements Worlds {
-        private final RealWorlds real = new RealWorlds();
-
         @Override
         public World open(Consumer<String> problems) {
             return real.open(problems);
@@ -310,7 +315,7 @@ final class Training {
 
         @Override
         public void signalsTo(Stop stop) {
-            real.signalsTo(new Stop());
+            real.signalsTo(impatient);
             stops.add(stop);
         }
     }
