@@ -11,7 +11,6 @@ import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
 import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -168,7 +167,12 @@ public final class Getting implements AutoCloseable {
             meeting.say(transit.hints().message());
             meeting.say(Offer.accepted(false));
             return files.resumable() && met.partner().isPresent()
-                    ? fromStarling(transit, met, met.partner().get(), files, store)
+                    ? fromStarling(
+                            transit,
+                            met,
+                            met.partner().get().without(ThisMachine.meetingAt(options.server())),
+                            files,
+                            store)
                     : plainly(transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN), files, store);
         }
     }
@@ -181,6 +185,7 @@ public final class Getting implements AutoCloseable {
         meeting.close();
         meeting = meet(true);
         talk = new Talk(meeting, options, any -> {});
+        Offered before = offer;
         offer = null;
         Pending<Boolean> met = host.pending();
         host.apart("patience with the sender", () -> {
@@ -189,7 +194,9 @@ public final class Getting implements AutoCloseable {
             }
         });
         try {
-            offered();
+            if (!offered().equals(before)) {
+                throw new PeerException(PeerException.Code.PROTOCOL, "the sender offers something else now");
+            }
         } catch (PeerException none) {
             throw none.code() == PeerException.Code.CLOSED ? gone(broken) : none;
         } finally {
@@ -224,11 +231,12 @@ public final class Getting implements AutoCloseable {
     // ---- from Starling
 
     private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
-        Taking made = new Taking(host, transfers.fellows(), store);
+        Taking made = new Taking(host, transfers.fellows(), store, ThisMachine.meetingAt(options.server()));
         taking = made;
-        Listing offered = new Listing(files.name(), files.folder(), List.of());
         Pipe pipe = first(transit, met, partner);
-        onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
+        onlyByCode = partner.addresses().isEmpty()
+                || pipe.way().startsWith(Transit.BY_RELAY)
+                || !(pipe instanceof StreamPipe || transit.hasReached());
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
             try {
@@ -236,7 +244,7 @@ public final class Getting implements AutoCloseable {
                 // The sender talks on the way that this comes by, and on no other.
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
-                return made.from(pipe, offered);
+                return made.from(pipe, files);
             } catch (PeerException broken) {
                 pipe.abort();
                 if (closed || !isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {

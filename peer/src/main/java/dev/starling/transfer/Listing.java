@@ -15,6 +15,8 @@ import java.util.List;
 public record Listing(String name, boolean folder, List<Entry> entries) {
     private static final int PIECE_BYTES_MIN = 1 << 20;
     private static final int PIECES_MAX = 1 << 16;
+    private static final int PIECE_BYTES_MAX = 1 << 29;
+    private static final long BYTES_MAX = (long) PIECES_MAX * PIECE_BYTES_MAX;
     private static final int ENTRIES_MAX = 1_000_000;
     private static final int PATH_BYTES_MAX = 4096;
 
@@ -52,7 +54,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     public int pieceBytes() {
         long bytes = bytes();
         long piece = PIECE_BYTES_MIN;
-        while (bytes / piece >= PIECES_MAX && piece < 1 << 29) {
+        while (bytes / piece >= PIECES_MAX && piece < PIECE_BYTES_MAX) {
             piece *= 2;
         }
         return (int) piece;
@@ -98,7 +100,10 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
                 case 2 -> folder = reader.bool();
                 case 3 -> {
                     Entry entry = entry(reader.message());
-                    bytes = Math.addExact(bytes, entry.bytes);
+                    if (entry.bytes > BYTES_MAX - bytes) {
+                        throw new IllegalArgumentException("more than " + (BYTES_MAX >> 40) + " TiB");
+                    }
+                    bytes += entry.bytes;
                     entries.add(entry);
                     if (entries.size() > ENTRIES_MAX) {
                         throw new IllegalArgumentException("more than " + ENTRIES_MAX + " files");

@@ -59,4 +59,9 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
             return Optional.empty();
         }
     }
+
+    /** The same with only those addresses that we may dial. */
+    Partner without(ThisMachine machine) {
+        return new Partner(peer, machine.allowed(addresses), gives);
+    }
 }

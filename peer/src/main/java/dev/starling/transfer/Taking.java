@@ -24,11 +24,13 @@ final class Taking {
     private final ProtocolHost host;
     private final Fellows fellows;
     private final Store store;
+    private final ThisMachine machine;
     private final AtomicInteger has = new AtomicInteger();
     private volatile int pieces;
     private volatile int kept;
 
-    Taking(ProtocolHost host, Fellows fellows, Store store) {
+    Taking(ProtocolHost host, Fellows fellows, Store store, ThisMachine machine) {
+        this.machine = machine;
         this.host = host;
         this.fellows = fellows;
         this.store = store;
@@ -52,7 +54,7 @@ final class Taking {
      * @return where it is
      * @throws PeerException where it does not come to that; what has come stays for the next attempt
      */
-    String from(Pipe pipe, Listing offered) {
+    String from(Pipe pipe, Offered.Files offered) {
         Wire wire = new Wire(pipe);
         byte[] first = wire.read(Wire.LISTING).rest();
         if (first.length < ID_BYTES) {
@@ -62,6 +64,13 @@ final class Taking {
         Listing listing = listing(first);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the sender gives something else than was offered");
+        }
+        // The person has agreed to the offer, and the disk has room for that.
+        if (listing.bytes() != offered.bytes() || listing.files() != offered.files()) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the sender gives " + listing.bytes() + " bytes in " + listing.files() + " files, and has offered "
+                            + offered.bytes() + " in " + offered.files());
         }
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
@@ -92,7 +101,7 @@ final class Taking {
     private static Listing listing(byte[] message) {
         try {
             return Listing.decode(Arrays.copyOfRange(message, ID_BYTES, message.length));
-        } catch (IllegalArgumentException | ArithmeticException wrong) {
+        } catch (IllegalArgumentException wrong) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL, "the sender's listing makes no sense: " + wrong.getMessage(), wrong);
         }
@@ -173,7 +182,8 @@ final class Taking {
         PeerId from = PeerId.of(peer);
         host.apart("a piece from a fellow", () -> {
             try {
-                byte[] content = fellows.fetch(from, addresses, held.id(), wanted, listing.bytesOf(wanted));
+                byte[] content =
+                        fellows.fetch(from, machine.allowed(addresses), held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
                     arrived(wire, part, held, wanted);

@@ -40,6 +40,7 @@ final class Transit implements AutoCloseable {
     private final ProtocolHost host;
     private final boolean sender;
     private final Optional<Hints.Place> relay;
+    private final ThisMachine machine;
     private final Letters<PlainPipe> found;
     /** The same on all connections by way of a relay. */
     private final Bytes side;
@@ -54,11 +55,13 @@ final class Transit implements AutoCloseable {
 
     private volatile boolean closed;
     private volatile boolean hasFound;
+    private volatile boolean hasReached;
 
     Transit(ProtocolHost host, boolean sender, TransferOptions options) {
         this.host = host;
         this.sender = sender;
         relay = options.relay();
+        machine = ThisMachine.meetingAt(options.server());
         found = new Letters<>(host);
         keys = host.pending();
         side = drawn(host, SIDE_BYTES);
@@ -156,6 +159,10 @@ final class Transit implements AutoCloseable {
     }
 
     private void dial(Hints.Place place, boolean relayed) {
+        if (!isOwnRelay(place) && machine.refuses(place.host())) {
+            refused(place);
+            return;
+        }
         Multiaddr address;
         try {
             address = address(place);
@@ -163,13 +170,40 @@ final class Transit implements AutoCloseable {
             reasons.add(place + " is no address");
             return;
         }
-        dialings.add(host.dialPlainly(
-                address, link -> accepted(link, relayed ? BY_RELAY + place : "directly", relayed), (code, reason) -> {
-                    reasons.addIfAbsent(reason);
-                    if (relayed) {
-                        host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
-                    }
-                }));
+        dialings.add(host.dialPlainly(address, link -> reached(link, place, relayed), (code, reason) -> {
+            reasons.addIfAbsent(reason);
+            if (relayed) {
+                host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
+            }
+        }));
+    }
+
+    private boolean isOwnRelay(Hints.Place place) {
+        return relay.equals(Optional.of(place));
+    }
+
+    private void refused(Hints.Place place) {
+        host.count("transit-place-refused");
+        reasons.addIfAbsent(place + " is this machine");
+    }
+
+    private LinkHandler reached(Link link, Hints.Place place, boolean relayed) {
+        if (!isOwnRelay(place) && machine.refuses(link.remoteAddress())) {
+            // What a name stands for is known only now; nothing is said there.
+            refused(place);
+            PlainPipe unwanted = new PlainPipe(host, link, "");
+            unwanted.abort();
+            return unwanted;
+        }
+        if (!relayed) {
+            hasReached = true;
+        }
+        return accepted(link, relayed ? BY_RELAY + place : "directly", relayed);
+    }
+
+    /** Whether a connection of ours got through to a place of the other side's own. */
+    boolean hasReached() {
+        return hasReached;
     }
 
     /** A relay may be restarting. */

@@ -7,13 +7,10 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.transfer.Contents;
 import dev.starling.transfer.Getting;
-import dev.starling.transfer.Listing;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.Offered;
 import dev.starling.transfer.Sending;
-import dev.starling.transfer.Store;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.transfer.TransitRelay;
@@ -23,13 +20,9 @@ import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files by a short code among whole peers, in virtual time. */
 class TransfersTest {
     private static final URI SERVER = URI.create("ws://mailbox.example:4000/v1");
-    private static final int BYTES = 4 << 20;
 
     private SimulatedWorld world = SimulatedWorld.seeded(5);
 
@@ -61,99 +53,6 @@ class TransfersTest {
 
     private static void set(TransferOptions options) {
         options.server(SERVER).relay(Optional.empty());
-    }
-
-    /** A file of random bytes; counts what is read of it. */
-    private static final class Film implements Contents {
-        final byte[] bytes = new byte[BYTES + 12_345];
-        final AtomicLong read = new AtomicLong();
-        volatile Optional<String> changed = Optional.empty();
-        volatile boolean broken;
-
-        Film() {
-            new SplittableRandom(9).nextBytes(bytes);
-        }
-
-        @Override
-        public Listing listing() {
-            return Listing.file("film.mkv", bytes.length, 0644, 1_000);
-        }
-
-        @Override
-        public void read(long position, byte[] into, int offset, int length) {
-            if (broken) {
-                throw new PeerException(PeerException.Code.STORAGE, "film.mkv cannot be read");
-            }
-            read.addAndGet(length);
-            System.arraycopy(bytes, (int) position, into, offset, length);
-        }
-
-        @Override
-        public Optional<String> changed() {
-            return changed;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    /** A disk that keeps parts from one attempt to the next. */
-    private static final class Disk implements Store, Store.Part {
-        private byte[] bytes = new byte[0];
-        private final BitSet pieces = new BitSet();
-        private long written;
-        private boolean finished;
-        private Runnable beforeFinish = () -> {};
-
-        @Override
-        public OptionalLong free() {
-            return OptionalLong.empty();
-        }
-
-        @Override
-        public Part part(Listing listing) {
-            if (bytes.length != listing.bytes()) {
-                bytes = new byte[(int) listing.bytes()];
-                pieces.clear();
-            }
-            return this;
-        }
-
-        @Override
-        public Part zipped(String name, long length, long contentBytes) {
-            throw new IllegalStateException("between Starlings nothing is packed");
-        }
-
-        @Override
-        public synchronized BitSet present() {
-            return (BitSet) pieces.clone();
-        }
-
-        @Override
-        public synchronized void write(long position, byte[] from, int offset, int length) {
-            written += length;
-            System.arraycopy(from, offset, bytes, (int) position, length);
-        }
-
-        @Override
-        public void read(long position, byte[] into, int offset, int length) {
-            System.arraycopy(bytes, (int) position, into, offset, length);
-        }
-
-        @Override
-        public synchronized void has(int piece) {
-            pieces.set(piece);
-        }
-
-        @Override
-        public String finish() {
-            beforeFinish.run();
-            finished = true;
-            return "there";
-        }
-
-        @Override
-        public void close() {}
     }
 
     private static void isThere(Film film, Disk disk) {
@@ -551,5 +450,54 @@ class TransfersTest {
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         assertThat(sent).isBetween((long) film.bytes.length, film.bytes.length * 3L / 2);
+    }
+
+    @Test
+    void more_than_was_offered_is_not_taken() {
+        Film film = new Film();
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+            film.listedBytes = 1024;
+            try (Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
+                getting.offered();
+                film.listedBytes = film.bytes.length;
+                assertThatThrownBy(() -> getting.take(disk)).hasMessageContaining("has offered 1024");
+            }
+        }
+        assertThat(disk.written).isZero();
+    }
+
+    @Test
+    void a_sender_who_cannot_be_called_is_met_again_by_the_code() {
+        world.bandwidth(20_000_000, 1 << 20).nextNat(NatKind.SYM);
+        Peer sender = open();
+        Peer receiver = open();
+        Film film = new Film();
+        Disk disk = new Disk();
+        disk.beforeWrite = () -> {
+            if (disk.pieces.cardinality() == 2) {
+                disk.beforeWrite = () -> {};
+                throw new PeerException(PeerException.Code.RESET, "as if the connection had broken");
+            }
+        };
+        try (Sending sending = Transfers.on(sender).send(film, TransfersTest::set)) {
+            take(receiver, sending.code(), disk);
+        }
+        isThere(film, disk);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "::1", "0.0.0.0", "LocalHost"})
+    void the_other_side_sends_nobody_to_his_own_machine(String host) {
+        Peer receiver = open();
+        try (Sending sending = Transfers.on(world.peer(options -> options.srp(false)))
+                        .send(
+                                new Film(),
+                                options -> options.server(SERVER)
+                                        .listens(false)
+                                        .relay(Optional.of(new Hints.Place(host, 4001))));
+                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
+            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("is this machine");
+        }
     }
 }

@@ -1,0 +1,45 @@
+package dev.starling.sim;
+
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A file of random bytes; counts what is read of it. */
+final class Film implements Contents {
+    static final int BYTES = 4 << 20;
+
+    final byte[] bytes = new byte[BYTES + 12_345];
+    final AtomicLong read = new AtomicLong();
+    volatile Optional<String> changed = Optional.empty();
+    volatile boolean broken;
+    volatile long listedBytes = bytes.length;
+
+    Film() {
+        new SplittableRandom(9).nextBytes(bytes);
+    }
+
+    @Override
+    public Listing listing() {
+        return Listing.file("film.mkv", listedBytes, 0644, 1_000);
+    }
+
+    @Override
+    public void read(long position, byte[] into, int offset, int length) {
+        if (broken) {
+            throw new PeerException(PeerException.Code.STORAGE, "film.mkv cannot be read");
+        }
+        read.addAndGet(length);
+        System.arraycopy(bytes, (int) position, into, offset, length);
+    }
+
+    @Override
+    public Optional<String> changed() {
+        return changed;
+    }
+
+    @Override
+    public void close() {}
+}
