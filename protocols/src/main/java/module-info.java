@@ -7,7 +7,8 @@ module dev.starling.protocols {
     requires tools.jackson.core;
 
     exports dev.starling.autonat to
-            dev.starling.peer;
+            dev.starling.peer,
+            dev.starling.sim;
     exports dev.starling.bittorrent;
     exports dev.starling.bittorrent.dht to
             dev.starling.programs;
@@ -33,7 +34,8 @@ module dev.starling.protocols {
     exports dev.starling.mux;
     exports dev.starling.nat;
     exports dev.starling.path to
-            dev.starling.peer;
+            dev.starling.peer,
+            dev.starling.sim;
     exports dev.starling.peerstore;
     exports dev.starling.ping;
     exports dev.starling.relay;
