@@ -153,7 +153,7 @@ public final class OpenDocument implements AutoCloseable {
 
     /**
      * Reads and edits; all edits within it are one change for the others, but for an undo or redo, which is one of its own. Others' changes
-     * wait meanwhile, so be brief.
+     * wait meanwhile, so be brief. It all counts as one's own edit: somebody else's update goes by {@link #edit(Object, Consumer)}.
      */
     public <T> T with(Function<? super Document, T> use) {
         List<T> result = new ArrayList<>(1);

@@ -234,9 +234,8 @@ public final class Getting implements AutoCloseable {
         Taking made = new Taking(host, transfers.fellows(), store, ThisMachine.meetingAt(options.server()));
         taking = made;
         Pipe pipe = first(transit, met, partner);
-        onlyByCode = partner.addresses().isEmpty()
-                || pipe.way().startsWith(Transit.BY_RELAY)
-                || !(pipe instanceof StreamPipe || transit.hasReached());
+        onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
+        boolean calledUs = !transit.hasReached();
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
             try {
@@ -247,6 +246,8 @@ public final class Getting implements AutoCloseable {
                 return made.from(pipe, files);
             } catch (PeerException broken) {
                 pipe.abort();
+                // The way that has worked is the one to try again.
+                onlyByCode |= calledUs && !(pipe instanceof StreamPipe) && made.has() > made.kept();
                 if (closed || !isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {
                     throw broken;
                 }

@@ -169,6 +169,10 @@ final class ChatFiles implements AutoCloseable {
                 .filter(any -> Code.isValid(offer.code()))
                 .orElseThrow(() -> new CommandFailed(
                         "the code or the server of " + TerminalText.inline(offer.name()) + " is none"));
+        if (isForeignLoopback(server)) {
+            throw new CommandFailed(TerminalText.inline(offer.name() + " is given at " + server)
+                    + ", which is this machine, and nobody of the room is here; ask him to send it again");
+        }
         Getting getting = Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options));
         Pending<Boolean> done = host.pending();
         taking.add(done);
@@ -183,6 +187,20 @@ final class ChatFiles implements AutoCloseable {
                 done.complete(saved);
             }
         });
+    }
+
+    /** Somebody elsewhere does not send us to services of this machine. */
+    private boolean isForeignLoopback(URI server) {
+        boolean here = shell.worlds()
+                .lookUp(server.getHost())
+                .filter(ip -> ip.leadsTo().isLoopback() || ip.isAny())
+                .isPresent();
+        return here
+                && (door == null || door.port() != server.getPort())
+                && !settings.server.equals(Optional.of(server))
+                && session.peer().connections().stream()
+                        .flatMap(connection -> connection.remoteAddress().endpoint().stream())
+                        .noneMatch(at -> at.ip().isLoopback());
     }
 
     private Offered.Files offered(Getting getting, URI server) {

@@ -102,16 +102,22 @@ final class Downloads {
         if (!asked && !from.late.remove(block(data))) {
             return unasked(from, data.length());
         }
+        boolean othersFree = false;
         // What is late has crossed our word that we do not want it any more, or was given up too soon: parts of it may
         // be here.
         for (WireMessage.Data part : asked && !blame.isWatchful() ? List.of(data) : usualBlocks(data)) {
             if (asked || picker.reclaim(block(part))) {
-                take(from, part, picker, env);
+                othersFree |= take(from, part, picker, env);
             } else {
                 wasted += part.length();
             }
         }
-        ask(from, picker, env);
+        // Not between the parts: the next one would be asked for.
+        if (othersFree) {
+            askAll(picker, env);
+        } else {
+            ask(from, picker, env);
+        }
         return true;
     }
 
@@ -133,7 +139,8 @@ final class Downloads {
         return parts;
     }
 
-    private void take(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
+    /** Whether others were let off. */
+    private boolean take(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
         Block block = block(data);
         int blocks = Math.ceilDiv(data.length(), Picker.BLOCK_BYTES);
         from.gaveNow += data.length();
@@ -157,19 +164,17 @@ final class Downloads {
         if (picker.whole(data.piece())) {
             env.out(new TorrentOutput.Check(data.piece()));
         }
+        return arrival == Picker.Arrival.NEW_ASKED_OF_MORE;
     }
 
     /** They need not bring anything that has a part of this block. */
-    private void letOff(Partner other, Block came, Picker picker, Env<? super TorrentOutput> env) {
+    private static void letOff(Partner other, Block came, Picker picker, Env<? super TorrentOutput> env) {
         List<Block> needless = other.asked.stream().filter(came::overlaps).toList();
         for (Block block : needless) {
             other.asked.remove(block);
             picker.release(block);
             other.late(block);
             other.say(new WireMessage.Cancel(block), env);
-        }
-        if (!needless.isEmpty()) {
-            ask(other, picker, env);
         }
     }
 

@@ -93,7 +93,9 @@ class LongBlocksTest {
         for (int at = 0; at < block.length(); at += Picker.BLOCK_BYTES) {
             bytes[1 + at] = (byte) ((block.begin() + at) / Picker.BLOCK_BYTES);
         }
+        int before = all.size();
         say(asked.peer(), new WireMessage.Data(block.piece(), block.begin(), bytes, 1));
+        assertThat(all.subList(before, all.size())).noneMatch(one -> one.block().overlaps(block));
     }
 
     /** Answers come in any order, also those that were cancelled or given up; one piece is wrong. */

@@ -1,0 +1,4 @@
+/** A step of the program's build. */
+module dev.starling.prelink {
+    requires static org.jspecify;
+}
