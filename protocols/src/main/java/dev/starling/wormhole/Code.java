@@ -36,14 +36,41 @@ public record Code(String text) {
 
     /**
      * A code as people type it or paste it from a message: with spaces around it, or in place of dashes, and in capitals. One that somebody has made up himself
-     * stays as it is.
+     * stays as it is. A tab behind the beginning of a word stands for its rest, as at magic-wormhole's prompt.
      */
     public static Code typed(String typed) {
-        String text = typed.strip();
+        String text = completed(typed.stripLeading()).strip();
         String usual = text.toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
         boolean made =
                 isValid(usual) && !words(usual).isEmpty() && unknown(usual).isEmpty();
         return new Code(made ? usual : text);
+    }
+
+    private static String completed(String typed) {
+        String[] parts = typed.split("\t+-?", -1);
+        StringBuilder whole = new StringBuilder(parts[0]);
+        for (int i = 1; i < parts.length; i++) {
+            List<String> words = words(whole.toString().toLowerCase(Locale.ROOT));
+            if (!words.isEmpty()) {
+                whole.append(rest(words.getLast(), words.size() - 1));
+            }
+            whole.append(parts[i].isBlank() ? "" : "-").append(parts[i]);
+        }
+        return whole.toString();
+    }
+
+    private static String rest(String beginning, int place) {
+        List<String> fitting = Words.at(place).stream()
+                .filter(word -> word.startsWith(beginning))
+                .toList();
+        if (fitting.contains(beginning)) {
+            return "";
+        }
+        if (fitting.size() != 1) {
+            throw new IllegalArgumentException(
+                    fitting.size() + " words begin with \"" + beginning + "\"; type the whole word");
+        }
+        return fitting.getFirst().substring(beginning.length());
     }
 
     /** Where both sides meet: the number that begins the code. */

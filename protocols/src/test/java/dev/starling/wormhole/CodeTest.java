@@ -71,4 +71,14 @@ class CodeTest {
     void one_mistyped_word_is_noticed(String typed, String meant) {
         assertThat(new Code(typed).meant().map(Code::text).orElse(null)).isEqualTo(meant);
     }
+
+    @Test
+    void a_tab_completes_a_word_and_no_attempt_is_spent_where_it_cannot() {
+        assertThat(List.of("7-cro\tclo\t", "7-Cro\t-clockwork", "7\tcrossover\tclockwork\t"))
+                .map(Code::typed)
+                .containsOnly(new Code("7-crossover-clockwork"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Code.typed("7-cro\tcl\t"))
+                .withMessageContaining("5 words begin with \"cl\"");
+    }
 }

@@ -105,7 +105,7 @@ public final class GetCommand extends CliCommand {
         }
         Code given;
         try {
-            given = asTyped ? new Code(typed) : Code.typed(typed);
+            given = asTyped ? new Code(typed.strip()) : Code.typed(typed);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }

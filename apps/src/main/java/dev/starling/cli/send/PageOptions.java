@@ -66,7 +66,7 @@ final class PageOptions {
             throw command.usage("--port is 0 to 65535, not " + port);
         }
         if (into != null && !Files.isDirectory(into)) {
-            throw command.usage("--into is a folder that exists, not \"" + into + "\"");
+            throw command.usage("--into: there is no folder \"" + into + "\"; make it first");
         }
     }
 

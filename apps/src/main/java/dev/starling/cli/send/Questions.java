@@ -30,13 +30,14 @@ final class Questions {
         } catch (IOException gone) {
             return Optional.empty();
         }
-        return Optional.of(line.toString(StandardCharsets.UTF_8).strip());
+        return Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
     /** Yes or no; {@code usual} for an empty answer, no where nobody answers. */
     static boolean agrees(Shell shell, String question, boolean usual) {
         while (true) {
-            Optional<String> answer = ask(shell, question + (usual ? " [Y/n]" : " [y/N]"));
+            Optional<String> answer =
+                    ask(shell, question + (usual ? " [Y/n]" : " [y/N]")).map(String::strip);
             if (answer.isEmpty()) {
                 return false;
             }

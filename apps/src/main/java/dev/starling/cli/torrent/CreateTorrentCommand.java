@@ -11,6 +11,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.TorrentMaker;
+import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
@@ -18,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -94,6 +97,10 @@ public final class CreateTorrentCommand extends CliCommand {
                     read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             progress.clear();
             given.notes().forEach(console::note);
+            int empty = emptyFolders(given.contents().listing());
+            if (empty > 0) {
+                console.note("a torrent has files alone; empty folders left out: " + empty);
+            }
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             Files.write(file, made.encode(), StandardOpenOption.CREATE_NEW);
             console.result(
@@ -131,5 +138,14 @@ public final class CreateTorrentCommand extends CliCommand {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    private static int emptyFolders(Listing listing) {
+        Set<String> empty = new HashSet<>();
+        listing.entries().stream().filter(Listing.Entry::folder).forEach(folder -> empty.add(folder.path()));
+        for (Listing.Entry entry : listing.entries()) {
+            empty.remove(entry.path().substring(0, Math.max(0, entry.path().lastIndexOf('/'))));
+        }
+        return empty.size();
     }
 }

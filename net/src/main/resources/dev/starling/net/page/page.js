@@ -13,7 +13,7 @@ function size(bytes) {
   for (; bytes >= 1024 && unit < units.length - 1; unit++) {
     bytes /= 1024;
   }
-  return `${unit && bytes < 10 ? bytes.toFixed(1) : Math.round(bytes)} ${units[unit]}`;
+  return `${unit && bytes < 10 ? bytes.toFixed(1) : Math.round(bytes)} ${unit === 0 && bytes === 1 ? 'byte' : units[unit]}`;
 }
 
 function element(name, text) {
