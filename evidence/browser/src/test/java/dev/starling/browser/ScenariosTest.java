@@ -1,5 +1,8 @@
 package dev.starling.browser;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
@@ -53,6 +56,14 @@ final class ScenariosTest {
                     .as("the recording of the first run")
                     .contains("kill 3", "endNs");
 
+            // The overlay's events go on while its page is on the way.
+            AtomicInteger loads = new AtomicInteger();
+            page.route("**/", slow -> {
+                if (loads.incrementAndGet() == 1) {
+                    LockSupport.parkNanos(Duration.ofSeconds(4).toNanos());
+                }
+                slow.resume();
+            });
             play(page, """
                     name: other
                     about: One who is not there.
@@ -64,6 +75,7 @@ final class ScenariosTest {
                     checks: {peers: 6}
                     """);
             page.waitForSelector("#ring");
+            assertThat(loads).hasValue(1);
             Chromium.sees(page, "#caption-checks", "✓ peers", "✗ kill 77: not done");
             page.click("#keep");
             page.click("#compare");

@@ -85,6 +85,16 @@ export async function post(path, body) {
   }));
 }
 
+let loadsAnew = false;
+
+/** Makes room for another page. Once: to ask again would give up a load that is under way, and a slow one would never end. */
+export function loadAnew() {
+  if (!loadsAnew) {
+    loadsAnew = true;
+    location.reload();
+  }
+}
+
 /** Reads events until the end of time, or until onEvent says true: nothing more will come. onState hears 'on', 'over', 'off', 'ended' where nobody answers any more, and 'refused'. */
 export async function follow(onEvent, onState) {
   if (isSaved) {

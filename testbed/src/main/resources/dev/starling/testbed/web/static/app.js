@@ -1,6 +1,6 @@
 // The page: views, keys, dialogs, and the stream of events that everything follows.
 import { store, take, onChange, changed, seconds, millis } from './store.js';
-import { follow, get, isSaved, sharedRun, look, looked } from './api.js';
+import { follow, get, isSaved, sharedRun, look, looked, loadAnew } from './api.js';
 import { theme, applyTheme } from './colours.js';
 import { press, replay } from './controls.js';
 import { toast } from './toast.js';
@@ -169,7 +169,7 @@ onChange(what => {
 /** An overlay has taken the testbed's place, and has a page of its own. */
 function makeRoom() {
   look({ view: null, peer: null, trace: null, time: null });
-  location.reload();
+  loadAnew();
 }
 
 const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], saved: ['on', 'a saved run'] };

@@ -1,5 +1,5 @@
 // The page of an overlay: peers in a ring, each lookup or message as it goes, and what rounds have reached.
-import { follow, post, look, looked, isSaved } from './api.js';
+import { follow, post, look, looked, isSaved, loadAnew } from './api.js';
 import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
 import { keep, ofOverlay } from './kept.js';
@@ -202,7 +202,7 @@ const asked = picture => picture.walks.map(walk => `${walk.from} ${walk.what}`).
 function take(event) {
   if (event.type !== 'overlay') {
     look({ trace: null, time: null });
-    location.reload(); // A testbed has taken its place, which has a page of its own.
+    loadAnew(); // A testbed has taken its place, which has a page of its own.
     return;
   }
   const before = live;
