@@ -42,8 +42,11 @@ final class Visitors {
         }
         String origin = request.header("origin").orElse("");
         boolean ours = origin.equals("http://" + host) || origin.equals("https://" + host);
-        return ours || origins.contains("*") || origins.contains(origin) || friends.test(origin)
-                ? ""
+        if (ours || origins.contains("*") || origins.contains(origin) || friends.test(origin)) {
+            return "";
+        }
+        return origin.equals("null") || origin.equals("file://")
+                ? "a page without a site, such as a file, wants to come in; serve it by HTTP and allow that origin"
                 : "a page of " + origin + " wants to come in, which was not allowed";
     }
 

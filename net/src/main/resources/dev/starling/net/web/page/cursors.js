@@ -97,7 +97,9 @@ class Cursor {
   draw(boxes) {
     if (!this.at) return
     const box = boxes[this.at.area] ?? boxes[0]
-    this.box.style.transform = `translate(${(box.left + (this.at.x / 65535) * box.width).toFixed(1)}px, ${(box.top + (this.at.y / 65535) * box.height).toFixed(1)}px)`
+    // On whole pixels of the screen: between them its name would blur.
+    const whole = length => Math.round(length * devicePixelRatio) / devicePixelRatio
+    this.box.style.transform = `translate(${whole(box.left + (this.at.x / 65535) * box.width)}px, ${whole(box.top + (this.at.y / 65535) * box.height)}px)`
   }
 }
 

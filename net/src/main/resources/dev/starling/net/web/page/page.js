@@ -1,5 +1,6 @@
 // The page of a room: a drawing board, a text and a chat in one document, with everybody's cursors above.
 import { COLOURS, colourOf, enter, nameOf, rename, short, showCursors } from './cursors.js'
+import { bind } from './text.js'
 import { isUsable } from './way.js'
 
 const $ = id => document.getElementById(id)
@@ -32,16 +33,22 @@ room.addEventListener('status', () => {
   clearTimeout(waiting)
   // The next peer is mostly there before anybody has read that the last one is gone.
   if (room.connected) $('status').textContent = ''
-  else waiting = setTimeout(() => { $('status').textContent = 'Nobody answers. Trying again; what you write meanwhile is kept.' }, 1000)
+  else waiting = setTimeout(() => { $('status').textContent = 'Nobody answers. Trying again; what you write meanwhile is sent later, if this page stays open.' }, 1000)
 })
 room.addEventListener('refused', ({ detail: { code, reason } }) => {
   clearTimeout(waiting)
   if (code === FORBIDDEN) {
     $('status').textContent = reason || 'Not let in.'
+    $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
     $('locked').showModal()
+    $('password').select()
   } else {
     $('status').textContent = `Not shared any more: ${reason}. Copy what you wrote last, and load the page anew.`
   }
+})
+$('locked').addEventListener('cancel', event => event.preventDefault())
+addEventListener('beforeunload', event => {
+  if (room.unsent) event.preventDefault()
 })
 $('open').addEventListener('submit', event => {
   event.preventDefault()
@@ -73,41 +80,7 @@ $('copy').addEventListener('click', () => {
 
 const doc = await room.document()
 
-// ---- the text
-
-const text = doc.getText('text'), area = $('text')
-const shown = () => text.toString()
-area.value = shown()
-area.disabled = false
-area.addEventListener('input', () => {
-  const before = shown(), after = area.value, most = Math.min(before.length, after.length)
-  let from = 0, to = 0
-  while (from < most && before[from] === after[from]) from++
-  while (to < most - from && before[before.length - 1 - to] === after[after.length - 1 - to]) to++
-  // Letters of two units stay whole.
-  if (from > 0 && /[\ud800-\udbff]/.test(before[from - 1] + after[from - 1])) from--
-  if (to > 0 && /[\udc00-\udfff]/.test(before[before.length - to] + after[after.length - to])) to--
-  doc.transact(() => {
-    text.delete(from, before.length - to - from)
-    text.insert(from, after.slice(from, after.length - to))
-  })
-})
-text.observe((change, transaction) => {
-  if (transaction.local) return
-  const at = [area.selectionStart, area.selectionEnd], top = area.scrollTop
-  let index = 0
-  for (const step of change.delta) {
-    if (step.retain) index += step.retain
-    const grows = typeof step.insert === 'string' ? step.insert.length : 0, shrinks = step.delete ?? 0
-    for (const end of [0, 1]) {
-      if (at[end] > index) at[end] = Math.max(index, at[end] - shrinks) + (at[end] - shrinks >= index ? grows : 0)
-    }
-    index += grows
-  }
-  area.value = shown()
-  area.setSelectionRange(...at)
-  area.scrollTop = top
-})
+bind($('text'), doc.getText('text'))
 
 // ---- the board: pieces of lines, [colour, x, y, x, y, …] in parts of ten thousand
 
@@ -183,7 +156,7 @@ $('pens').append(...INKS.map((colour, index) => {
 
 // ---- the chat, which 'starling chat' has, too
 
-const LINES_SHOWN = 200
+const LINES_SHOWN = 200, LINE_CHARS_MAX = 20000
 const chat = doc.getArray('chat'), lines = $('lines')
 const saidNow = () => {
   const low = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
@@ -193,13 +166,16 @@ const saidNow = () => {
     who.textContent = short(line.from, 64) || 'somebody'
     const at = new Date(typeof line.at === 'number' ? line.at : NaN)
     when.textContent = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
-    item.append(when, who, line.text.slice(0, 4000))
+    item.append(when, who, line.text.slice(0, LINE_CHARS_MAX))
+    if (line.text.length > LINE_CHARS_MAX) item.append(` … and ${line.text.length - LINE_CHARS_MAX} characters more`)
     return item
   }))
   if (low) lines.scrollTop = lines.scrollHeight
 }
 chat.observe(saidNow)
 saidNow()
+$('line').addEventListener('input', ({ target }) => target.setCustomValidity(
+  target.value.length > LINE_CHARS_MAX ? `A line has ${LINE_CHARS_MAX} characters at most, not ${target.value.length}; the shared text takes more.` : ''))
 $('say').addEventListener('submit', event => {
   event.preventDefault()
   const line = $('line').value.trim()

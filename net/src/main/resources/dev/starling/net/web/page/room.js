@@ -61,6 +61,8 @@ export class Room extends EventTarget {
   /** What everybody shows, by number; also we ourselves. */
   people = new Map()
   connected = false
+  /** Whether something was written while no peer was there: only this page has it. */
+  unsent = false
   #clocks = new Map()
   #clock = 0
   #shown = {}
@@ -308,7 +310,9 @@ export class Room extends EventTarget {
       const doc = new Y.Doc()
       doc.clientID = this.id
       doc.on('update', (update, origin) => {
-        if (origin !== this) this.#send(new Writer().uint(SYNC).uint(2).block(update))
+        if (origin === this) return
+        this.unsent ||= !this.connected
+        this.#send(new Writer().uint(SYNC).uint(2).block(update))
       })
       this.#doc = { doc, Y }
       this.#greet()
@@ -326,6 +330,7 @@ export class Room extends EventTarget {
     const kind = message.uint(), content = message.block()
     if (kind === 0) this.#send(new Writer().uint(SYNC).uint(1).block(Y.encodeStateAsUpdate(doc, content)))
     else Y.applyUpdate(doc, content, this)
+    if (kind === 0) this.unsent = false
     if (kind === 1) this.#tell('synced')
   }
 
