@@ -10,6 +10,8 @@ export function bareBrowser() {
     ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
     '--headless', '--remote-debugging-pipe', `--user-data-dir=${profile}`, '--disable-dev-shm-usage', '--no-first-run', '--disable-background-networking',
     '--disable-component-update', '--disable-extensions',
+    // Each window would load pages for an address bar that nobody sees.
+    '--disable-features=PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,AimEnabled',
     // Each page counts as one that somebody looks at.
     '--disable-background-timer-throttling', '--disable-backgrounding-occluded-windows', '--disable-renderer-backgrounding',
   ], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] })

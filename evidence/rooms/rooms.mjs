@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import { createRequire } from 'node:module'
 import tls from 'node:tls'
@@ -54,6 +54,73 @@ await check('two pages at two peers and a terminal are in one room', async () =>
   equal(complaints, [], 'complaints')
 })
 
+await check('a word that is being composed, and undo, outlast what others type', async () => {
+  const [first] = await peers(1, 'desk')
+  const ann = await page(first.url), ben = await page(first.url), method = await ben.context().newCDPSession(ben)
+  const bothHave = text => until(`both have ${text}`, async () => (await ann.inputValue('#text')) === text && (await ben.inputValue('#text')) === text)
+  const compose = text => method.send('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length })
+  await ann.fill('#text', 'one two')
+  await bothHave('one two')
+  await ben.locator('#text').evaluate(area => { area.focus(); area.setSelectionRange(4, 7) })
+  await compose('にほ')
+  await ann.fill('#text', 'Xone two')
+  await ann.fill('#text', 'Xone tw!o')
+  await until('it arrives', () => ben.evaluate(async () => (await starlingRoom.document()).getText('text').toString().includes('!')))
+  await compose('にほん')
+  await method.send('Input.insertText', { text: '日本' })
+  await bothHave('Xone 日本!')
+  await ben.keyboard.press('Control+z')
+  await bothHave('Xone tw!o')
+  await ben.keyboard.press('Control+Shift+z')
+  await bothHave('Xone 日本!')
+
+  const size = () => ann.locator('#board').evaluate(board => [board.clientWidth, board.clientHeight, document.body.scrollHeight])
+  const [side, , height] = await size()
+  await ben.evaluate(() => Promise.all(Array.from({ length: 60 }, (_, at) => starlingRoom.say(`line ${at}`))))
+  await until('a long chat arrives', async () => (await ann.locator('#lines li').count()) === 60)
+  equal(await size(), [side, side, height], 'the sides of the board, and the height of the page')
+
+  const warns = () => ann.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+  first.kill()
+  await until('she is alone', () => ann.evaluate(() => !starlingRoom.connected))
+  equal(await warns(), false, 'a warning though nothing is unsent')
+  await ann.fill('#text', 'alone')
+  equal(await warns(), true, 'a warning of what is unsent')
+  await starling('cursors', 'desk', '--host', '127.0.0.1', '--port', String(first.port)).event('page')
+  await bothHave('alone')
+  equal([await warns(), complaints], [false, []], 'a warning after it was sent, and complaints')
+})
+
+await check('a line in a terminal is edited, has any length, and the terminal is left as it was', async () => {
+  const [first] = await peers(1, 'desk'), ben = starling('chat', 'desk', '--bootstrap', first.peer)
+  for (const [key, code] of [['\x03', 130], ['\x04', 0]]) {
+    const command = `trap : INT; stty cols 80 rows 24; was=$(stty -g); "$STARLING" chat desk --bootstrap ${first.peer}; code=$?; [ "$was" = "$(stty -g)" ] && echo "as it was, $code."`
+    const terminal = spawn('script', ['-qc', command, '/dev/null'], { env: { ...process.env, TERM: 'xterm', SHELL: '/bin/sh' } })
+    atEnd(() => terminal.kill())
+    let screen = ''
+    terminal.stdout.on('data', text => { screen += text })
+    const shows = pattern => until(pattern, () => new RegExp(pattern).test(screen)).catch(error => {
+      throw new Error(`${error.message} in ${JSON.stringify(screen.slice(-400))}`)
+    })
+    const type = async keys => {
+      await shows('> [^\n]{0,80}$')
+      screen = ''
+      terminal.stdin.write(keys)
+    }
+    await type(`${code} it's \\ !! helo`)
+    await shows('helo')
+    ben.child.stdin.write(`meanwhile ${code}\n`)
+    await shows(`meanwhile ${code}[^]*helo`)
+    await type('\x1bODl\r')
+    await ben.event('message', line => line.text === `${code} it's \\ !! hello`)
+    await type(`\x1b[200~${'x'.repeat(6000)}\r/send ${code}\x1b[201~\r`)
+    await ben.event('message', line => line.text.length === 6000)
+    await ben.event('message', line => line.text === `/send ${code}`)
+    await type(key)
+    await shows(`as it was, ${code}[.]`)
+  }
+})
+
 await check('hostile names and messages stay text', async () => {
   const [first] = await peers(1, 'den')
   const ann = await page(first.url), ben = await page(first.url)
@@ -85,6 +152,9 @@ await check('a secret keeps others out, and a page can ask for it', async () => 
   await until('she is in', () => ann.evaluate(() => starlingRoom.connected))
   await eve.waitForSelector('#locked[open]')
   equal(await eve.evaluate(() => starlingRoom.connected), false, 'she is in without the secret')
+  await eve.fill('#password', 'no')
+  await eve.press('#password', 'Enter')
+  await eve.getByText('That is not the password').waitFor()
   await eve.fill('#password', 'only we')
   await eve.press('#password', 'Enter')
   await allSee([ann, eve], 2)

@@ -11,6 +11,7 @@ module dev.starling.apps {
     requires io.nayuki.qrcodegen;
     requires jdk.management;
     requires jdk.unsupported;
+    requires org.jline.reader;
     requires redis.clients.jedis;
     requires tools.jackson.core;
     requires tools.jackson.databind;

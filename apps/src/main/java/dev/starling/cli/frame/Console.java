@@ -2,7 +2,9 @@ package dev.starling.cli.frame;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** How one command speaks: results on stdout, everything else on stderr. */
 public final class Console {
@@ -11,6 +13,7 @@ public final class Console {
     private final boolean json;
     private final Paint paint;
     private final Output output;
+    private volatile @Nullable Consumer<String> editor;
 
     /**
      * @param commandName as it was called; begins each note
@@ -41,12 +44,28 @@ public final class Console {
 
     /** A result in the form that was asked for, at once. The text must be safe for a terminal. */
     public void result(Supplier<JsonLine> line, Supplier<String> text) {
-        output.lineNow(json ? line.get().end() : text.get());
+        Consumer<String> above = editor;
+        if (above == null) {
+            output.lineNow(json ? line.get().end() : text.get());
+        } else {
+            above.accept(text.get());
+        }
+    }
+
+    /** Who prints to the terminal while a line is edited there; null when that is over. */
+    void printBy(@Nullable Consumer<String> above) {
+        editor = above;
     }
 
     /** A sentence beside the results, on stderr. */
     public void note(String sentence) {
-        write(shell, commandName + ": " + TerminalText.block(sentence) + "\n");
+        String line = commandName + ": " + TerminalText.block(sentence) + "\n";
+        Consumer<String> above = editor;
+        if (above != null && shell.errIsTerminal()) {
+            above.accept(line);
+        } else {
+            write(shell, line);
+        }
     }
 
     /** Writes to stderr; what cannot be written there has no other place to go. */

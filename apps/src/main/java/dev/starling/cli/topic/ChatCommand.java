@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.LineEditor;
 import dev.starling.cli.frame.Lines;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Problems;
@@ -22,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -124,7 +126,8 @@ public final class ChatCommand extends CliCommand {
                 talk.print();
                 document.onChange(byOthers -> print(session, talk));
                 talk.print();
-                read(session, talk, console);
+                LineEditor.open(shell(), console)
+                        .ifPresentOrElse(editor -> edit(session, talk, editor), () -> read(session, talk));
                 return leave(session, document, talk, files, console);
             }
         }
@@ -170,6 +173,9 @@ public final class ChatCommand extends CliCommand {
                 "you are " + from + "; " + (there ? "others are there" : "nobody else is there yet, Ctrl-C ends it"));
         if (!there) {
             company.tellIfAlone(session, console);
+            if (!session.peer().connections().isEmpty()) {
+                console.note("a peer was reached, but nobody in this room: check the room's name and its secret");
+            }
             console.note(Invitation.of("chat", room(), hasSecret, session.peer()));
         }
         if (console.json()) {
@@ -189,26 +195,44 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
+    /** Until the person leaves. Several lines at once were pasted, and may be a stranger's: none is a command. */
+    private void edit(HostSession session, Conversation talk, LineEditor editor) {
+        try (editor) {
+            while (!talk.isOver()) {
+                Optional<String> typed = session.await("input", () -> editor.next("> "));
+                List<String> lines = typed.orElse("").lines().toList();
+                lines.forEach(lines.size() == 1 ? talk::typed : talk::say);
+                if (typed.isEmpty()) {
+                    talk.quit();
+                }
+            }
+        } finally {
+            // The editor has had them.
+            shell().worlds().signalsTo(session.stop());
+        }
+    }
+
     /** Until stdin ends. */
-    private void read(HostSession session, Conversation talk, Console console) {
+    private void read(HostSession session, Conversation talk) {
         Lines lines = new Lines(shell().in());
-        while (true) {
+        while (!talk.isOver()) {
             Lines.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
                     .orElse(null);
             if (line == null) {
                 return;
             }
             if (line.problem() != Lines.Problem.NONE) {
-                console.note("not said: " + line.problem().text);
+                talk.unreadable(line.problem().text);
             } else {
-                talk.typed(line.text());
+                talk.typed(line.text().replaceFirst("\r\\z", ""));
             }
         }
     }
 
     private int leave(HostSession session, OpenDocument document, Conversation talk, ChatFiles files, Console console) {
         int failed = talk.failed() + files.awaitTaken();
-        if (files.isGiving() || (talk.said() == 0 && failed == 0 && !files.hasTaken())) {
+        boolean onlyReads = talk.said() == 0 && failed == 0 && !files.hasTaken();
+        if (!talk.isOver() && (files.isGiving() || onlyReads)) {
             session.stop().await();
         } else if (talk.said() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
             if (!session.await(

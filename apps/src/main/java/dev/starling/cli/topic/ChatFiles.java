@@ -30,7 +30,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,7 @@ final class ChatFiles implements AutoCloseable {
     private final List<Offer> offers = new CopyOnWriteArrayList<>();
     private final List<Sending> giving = new ArrayList<>();
     private final List<Pending<Boolean>> taking = new ArrayList<>();
+    private final Set<Offer> underWay = new CopyOnWriteArraySet<>();
     private @Nullable Door door;
     private volatile boolean closed;
 
@@ -173,6 +176,10 @@ final class ChatFiles implements AutoCloseable {
             throw new CommandFailed(TerminalText.inline(offer.name() + " is given at " + server)
                     + ", which is this machine, and nobody of the room is here; ask him to send it again");
         }
+        if (!underWay.add(offer)) {
+            console.note(TerminalText.inline(offer.name()) + " is on its way already");
+            return;
+        }
         Getting getting = Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options));
         Pending<Boolean> done = host.pending();
         taking.add(done);
@@ -184,6 +191,7 @@ final class ChatFiles implements AutoCloseable {
             } catch (PeerException | CommandFailed e) {
                 console.note(TerminalText.inline(offer.name() + " was not saved: " + e.getMessage()));
             } finally {
+                underWay.remove(offer);
                 done.complete(saved);
             }
         });

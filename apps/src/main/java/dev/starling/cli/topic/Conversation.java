@@ -19,7 +19,7 @@ import picocli.CommandLine.TypeConversionException;
 /** A chat as its person has it: what is printed, and what becomes of a line. */
 final class Conversation {
     static final String COMMANDS =
-            "/who is here, /send PATH gives files, /get NUMBER takes them, // begins a line with /";
+            "/who is here, /send PATH gives files, /get NUMBER takes them, /quit, // begins a line with /";
 
     private static final int HISTORY_SHOWN = 50;
     private static final int NAME_CHARS_MAX = 64;
@@ -34,6 +34,7 @@ final class Conversation {
     private final boolean commands;
 
     private boolean begun;
+    private boolean over;
     private long said;
     private int failed;
 
@@ -87,10 +88,30 @@ final class Conversation {
                 failed++;
                 console.note(String.valueOf(e.getMessage()));
             }
-        } else if (!line.isBlank()) {
-            room.say(commands && line.startsWith("//") ? line.substring(1) : line, Optional.empty());
+        } else {
+            say(commands && line.startsWith("//") ? line.substring(1) : line);
+        }
+    }
+
+    /** A line that is no command, whatever it begins with. */
+    void say(String line) {
+        if (!line.isBlank()) {
+            room.say(line, Optional.empty());
             said++;
         }
+    }
+
+    void unreadable(String why) {
+        failed++;
+        console.note("not said: " + why);
+    }
+
+    void quit() {
+        over = true;
+    }
+
+    boolean isOver() {
+        return over;
     }
 
     private void command(String command, String argument) {
@@ -108,7 +129,7 @@ final class Conversation {
                 files.give(path(argument), room);
             }
             case "/get" -> files.take(argument);
-            case "/quit", "/exit" -> throw new CommandFailed("nothing was said; Ctrl-C ends the chat");
+            case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
             default -> throw new CommandFailed("there is no " + command + ", and nothing was said: " + COMMANDS);
         }
@@ -132,7 +153,7 @@ final class Conversation {
         return said;
     }
 
-    /** Commands that came to nothing. */
+    /** Lines and commands that came to nothing. */
     int failed() {
         return failed;
     }

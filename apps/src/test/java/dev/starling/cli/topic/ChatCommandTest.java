@@ -9,6 +9,7 @@ import dev.starling.cli.Json;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
+import java.io.ByteArrayInputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ class ChatCommandTest {
         ann.until("\"joined\"");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         Result ben = new Cli()
-                .reads("soup is ready\n\u001b[2Jnot a trick\n")
+                .reads("soup is ready\r\n\u001b[2Jnot a trick\n")
                 .call("chat", "kitchen", "--name", "ben", "--bootstrap", at);
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         assertThat(ann.until("not a trick"))
@@ -73,6 +74,7 @@ class ChatCommandTest {
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         Result eve = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--timeout", "500ms");
         assertThat(eve.exitCode()).isEqualTo(1);
+        assertThat(eve.err()).containsAnyOf("check the room's name and its secret", "nobody is reached yet");
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         ann.stop();
@@ -164,5 +166,19 @@ class ChatCommandTest {
                     .containsExactlyInAnyOrder("mine", "leeks");
         }
         ann.stop();
+    }
+
+    @Test
+    void quit_ends_it_and_a_line_that_was_not_said_is_in_the_exit_code() {
+        assertThat(new Cli()
+                        .reads("/quit\nunsaid\n")
+                        .call("chat", "attic", "--commands")
+                        .exitCode())
+                .isZero();
+        Result broken = new Cli()
+                .reads(new ByteArrayInputStream(new byte[] {'a', -1, '\n'}))
+                .call("chat", "attic");
+        assertThat(broken.err()).contains("not said: a line is not text in UTF-8");
+        assertThat(broken.exitCode()).isEqualTo(1);
     }
 }

@@ -1,0 +1,91 @@
+package dev.starling.cli.frame;
+
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
+import org.jline.reader.impl.DefaultParser;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.InfoCmp.Capability;
+
+/** The line that a person types at the process's terminal: it can be edited, has any length, and stays below what is printed meanwhile. */
+public final class LineEditor implements AutoCloseable {
+    private static final int SIGINT = 2;
+    private static final String PASTES_UNMARKED = "\u001b[?2004l";
+
+    private final Terminal terminal;
+    private final LineReader reader;
+    private final Console console;
+
+    private LineEditor(Terminal terminal, Console console) {
+        this.terminal = terminal;
+        this.console = console;
+        reader = LineReaderBuilder.builder()
+                .terminal(terminal)
+                // These are words, and no commands of a shell: '!' and '\' mean nothing.
+                .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+                .parser(new DefaultParser().escapeChars(null).quoteChars(new char[0]))
+                .variable(LineReader.DISABLE_COMPLETION, true)
+                .build();
+    }
+
+    /** Empty where nobody types, or the terminal cannot do it; then stdin is read as it comes. */
+    public static Optional<LineEditor> open(Shell shell, Console console) {
+        if (!shell.worlds().isTyped()
+                || console.json()
+                || shell.variable("TERM").matches("|dumb")) {
+            return Optional.empty();
+        }
+        try {
+            Terminal terminal = TerminalBuilder.builder()
+                    .system(true)
+                    .provider(TerminalBuilder.PROP_PROVIDER_FFM)
+                    .dumb(false)
+                    .graphemeCluster(false)
+                    .encoding(StandardCharsets.UTF_8)
+                    .build();
+            LineEditor editor = new LineEditor(terminal, console);
+            console.printBy(editor.reader::printAbove);
+            return Optional.of(editor);
+        } catch (IOException | IllegalStateException cannot) {
+            console.note("lines cannot be edited in this terminal: " + cannot.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Waits for Enter.
+     *
+     * @return several lines where they were pasted; empty at Ctrl-D, and when the terminal is gone
+     * @throws Stop.Stopped on Ctrl-C
+     */
+    public Optional<String> next(String prompt) {
+        try {
+            return Optional.of(reader.readLine(prompt));
+        } catch (EndOfFileException | IOError over) {
+            return Optional.empty();
+        } catch (UserInterruptException stopped) {
+            throw new Stop.Stopped(ExitCode.SIGNAL + SIGINT);
+        }
+    }
+
+    /** Leaves the terminal as it was, also in the middle of a line. */
+    @Override
+    public void close() {
+        console.printBy(null);
+        try (terminal) {
+            if (reader.isReading()) {
+                terminal.puts(Capability.keypad_local);
+                terminal.writer().println(PASTES_UNMARKED);
+                terminal.flush();
+            }
+        } catch (IOException | IOError gone) {
+            // A terminal that was hung up has nothing to be set back.
+        }
+    }
+}
