@@ -56,12 +56,13 @@ class BookOfPeersTest {
     }
 
     @Test
-    void what_was_known_a_minute_ago_survives_a_crash() {
+    void the_only_peer_that_was_met_seconds_ago_survives_a_crash() {
         MemoryStore store = new MemoryStore();
         Peer peer = met(store);
         assertThat(store.book().isEmpty()).isTrue();
-        world.run(Duration.ofMinutes(2));
-        assertThat(peer.status().counters()).containsEntry("book.writes", 1L);
+        world.run(Duration.ofSeconds(3));
+        assertThat(peer.status().counters())
+                .hasEntrySatisfying("book.writes", writes -> assertThat(writes).isBetween(1L, 2L));
         greet(world.restart(world.crash(peer)));
     }
 

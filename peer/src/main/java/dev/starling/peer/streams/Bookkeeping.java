@@ -9,11 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the book of peers outlive the process: read when the host begins, written at most once a minute where something
+ * Lets the book of peers outlive the process: read when the host begins, written soon after something
  * has changed, and when it closes. On the home loop.
  */
 final class Bookkeeping {
-    private static final long PERIOD_NS = 60_000_000_000L;
+    /** Who knows few depends on each of them after a crash, and has little to write. */
+    private static final long DELAY_PER_PEER_NS = 1_000_000_000L;
+
+    private static final long DELAY_MAX_NS = 60_000_000_000L;
     private static final int BYTES_MAX = 8 << 20;
 
     private final PeerBook book;
@@ -47,7 +50,7 @@ final class Bookkeeping {
     void changed() {
         if (!changed && store != null) {
             changed = true;
-            timer.at(home.nowNs() + PERIOD_NS);
+            timer.at(home.nowNs() + Math.min(DELAY_MAX_NS, (book.size() + 1) * DELAY_PER_PEER_NS));
         }
     }
 
