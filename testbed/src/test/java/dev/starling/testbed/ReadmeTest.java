@@ -9,6 +9,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
+import dev.starling.net.StateFolder;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.WebDoor;
 import dev.starling.peer.Cluster;
@@ -33,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReadmeTest {
     @Test
@@ -173,12 +175,29 @@ class ReadmeTest {
     }
 
     @Test
+    void the_document_on_disk_of_the_manual_runs(@TempDir Path path) {
+        // begin
+        try (StateFolder folder = StateFolder.open(path); // any folder; it holds the peer's key, too
+                World world = RealWorld.open()) {
+            Peer peer = world.peer(folder.identity(), options -> options.store(folder.store()));
+            OpenDocument plan = Documents.on(peer).open("plan", "secret"); // with what it had the last time
+            plan.onChange(byOthers -> System.out.println(byOthers ? "somebody has written" : "we have"));
+            plan.edit(document -> document.text("text").insert(0, "Bread"));
+            assertThat(plan.keep(Duration.ofSeconds(30))).isTrue();
+
+            String text = plan.with(document -> document.text("text").toString());
+            assertThat(text).startsWith("Bread");
+        }
+        // end
+    }
+
+    @Test
     void the_room_of_the_manual_runs() throws IOException {
         // begin
         try (World world = RealWorld.open()) {
             Peer peer = world.peer(options -> options.listen("/ip4/127.0.0.1/tcp/0"));
             BrowserRooms rooms = BrowserRooms.on(peer); // who comes in, which documents, how many: its options
-            RoomPage page = new RoomPage(() -> "", room -> "");
+            RoomPage page = new RoomPage(() -> "", room -> ""); // for invitations: another address, a QR code
             try (WebDoor door = WebDoor.open(rooms, WebDoor.Settings.of("127.0.0.1", 0), page);
                     OpenDocument plan = Documents.on(peer).open("plan", "plan")) {
                 plan.edit(document -> document.text("text").insert(0, "Bread and soup"));
