@@ -72,12 +72,33 @@ public final class Graph {
 
     /** Whether there is a path between any two. */
     public boolean connected() {
-        for (int distance : distances(0)) {
-            if (distance < 0) {
-                return false;
+        // Parts are joined link by link: that reads the links in their order, where a search would jump about in
+        // memory.
+        int[] above = new int[size()];
+        Arrays.setAll(above, peer -> peer);
+        int parts = size();
+        for (int peer = 0; peer < size() && parts > 1; peer++) {
+            int own = top(above, peer);
+            for (int i = offsets[peer]; i < offsets[peer + 1]; i++) {
+                int other = targets[i] > peer ? top(above, targets[i]) : own;
+                if (other != own) {
+                    above[Math.max(own, other)] = Math.min(own, other);
+                    own = Math.min(own, other);
+                    parts--;
+                }
             }
         }
-        return true;
+        return parts <= 1;
+    }
+
+    /** Who stands for a peer's part; the way there is halved. */
+    private static int top(int[] above, int peer) {
+        int at = peer;
+        while (above[at] != at) {
+            above[at] = above[above[at]];
+            at = above[at];
+        }
+        return at;
     }
 
     /**

@@ -76,4 +76,16 @@ class GraphsTest {
         assertThatThrownBy(() -> Graphs.random(10, 9, random)).hasMessageContaining("not 9.0");
         assertThatThrownBy(() -> Graphs.powerLaw(100, 0.5, random)).hasMessageContaining("0.5");
     }
+
+    @Test
+    void a_graph_is_connected_where_a_search_reaches_everybody() {
+        int connected = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            Graph graph = Graphs.random(30, 3.5, new SplittableRandom(seed));
+            assertThat(graph.connected())
+                    .isEqualTo(Arrays.stream(graph.distances(0)).allMatch(hops -> hops >= 0));
+            connected += graph.connected() ? 1 : 0;
+        }
+        assertThat(connected).isBetween(20, 180);
+    }
 }
