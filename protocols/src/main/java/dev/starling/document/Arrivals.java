@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class Arrivals {
     }
 
     private final Transaction transaction;
+    private final Deque<Struct> needing = new ArrayDeque<>(0);
     private final TreeMap<Replica, Row> rows = new TreeMap<>(Store.HIGHEST_FIRST);
     private final Map<Replica, List<Struct>> left = new HashMap<>();
     /** Up to which clock of a client something is missing. */
@@ -55,27 +57,32 @@ final class Arrivals {
 
     /** One client's row, with all that it needs of others on the way. */
     private void integrate(Replica client) {
-        Deque<Struct> needing = new ArrayDeque<>();
-        Struct current = take(client);
+        Row own = Objects.requireNonNull(rows.get(client));
+        Struct current = own.take();
         while (current != null) {
-            Replica needed = current instanceof Skipped ? null : needed(current);
-            if (needed != null) {
-                needing.push(current);
-                Struct first = needed == current.client ? null : take(needed);
-                if (first == null) {
-                    missing.merge(needed, needed == current.client ? current.clock - 1 : needed.next(), Math::min);
-                    needing.forEach(this::leave);
-                    return;
-                }
-                current = first;
-                continue;
-            }
-            long known = current.client.next() - current.clock;
-            if (!(current instanceof Skipped) && known < current.length) {
-                current.integrate(transaction, known);
-            }
-            current = needing.isEmpty() ? take(client) : needing.pop();
+            current = step(current, own);
         }
+        rows.remove(client);
+    }
+
+    /** Puts one in, or off; returns whose turn it is then, and null when the row is over or has to wait. */
+    private @Nullable Struct step(Struct current, Row own) {
+        Replica needed = current instanceof Skipped ? null : needed(current);
+        if (needed != null) {
+            needing.push(current);
+            Struct first = needed == current.client ? null : take(needed);
+            if (first == null) {
+                missing.merge(needed, needed == current.client ? current.clock - 1 : needed.next(), Math::min);
+                needing.forEach(this::leave);
+                needing.clear();
+            }
+            return first;
+        }
+        long known = current.client.next() - current.clock;
+        if (!(current instanceof Skipped) && known < current.length) {
+            current.integrate(transaction, known);
+        }
+        return needing.isEmpty() ? own.take() : needing.pop();
     }
 
     /** Whose structs have to come before: its own client's where there is a hole. */

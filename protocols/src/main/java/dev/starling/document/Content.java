@@ -60,6 +60,14 @@ abstract sealed class Content
         return null;
     }
 
+    /** Adds what a reader finds at each of its units. */
+    final void addTo(List<@Nullable Object> all) {
+        int length = (int) length();
+        for (int i = 0; i < length; i++) {
+            all.add(value(i));
+        }
+    }
+
     /** Bytes of memory that it takes, about; halves have together what the whole had. */
     long weight() {
         return 0;
@@ -132,16 +140,19 @@ abstract sealed class Content
         }
 
         static Row of(List<@Nullable Object> values) {
-            return new Row(narrow(values), 0, values.size());
+            int[] numbers = numbers(values);
+            return new Row(numbers == null ? values.toArray() : numbers, 0, values.size());
         }
 
-        private static Object narrow(List<@Nullable Object> values) {
+        /** Null unless all are whole numbers of 32 bits. */
+        static int @Nullable [] numbers(List<?> values) {
             int[] numbers = new int[values.size()];
-            for (int i = 0; i < numbers.length; i++) {
-                if (!(values.get(i) instanceof Long number) || number.longValue() != number.intValue()) {
-                    return values.toArray();
+            int count = 0;
+            for (Object value : values) {
+                if (!(value instanceof Long number) || number.longValue() != number.intValue()) {
+                    return null;
                 }
-                numbers[i] = number.intValue();
+                numbers[count++] = number.intValue();
             }
             return numbers;
         }
@@ -183,7 +194,7 @@ abstract sealed class Content
         @Override
         void write(StructWriter out, long first) {
             out.length(size - first);
-            for (long i = first; i < size; i++) {
+            for (int i = (int) first; i < size; i++) {
                 writeValue(out, value(i));
             }
         }

@@ -48,6 +48,11 @@ final class ListEdit {
     private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> values) {
         Item left = behind;
         Item right = behind == null ? list.first : behind.right;
+        int[] numbers = Content.Row.numbers(values);
+        if (numbers != null && numbers.length > 0) {
+            put(transaction, list, left, right, new Content.Row(numbers, 0, numbers.length));
+            return;
+        }
         List<@Nullable Object> plain = new ArrayList<>(values.size());
         for (Object given : values) {
             Content alone = alone(given);
@@ -153,8 +158,8 @@ final class ListEdit {
     static List<@Nullable Object> values(Node list) {
         List<@Nullable Object> all = new ArrayList<>((int) list.length);
         for (Item item = list.first; item != null; item = item.right) {
-            for (long i = 0; item.isThere() && i < item.length; i++) {
-                all.add(item.content.value(i));
+            if (item.isThere()) {
+                item.content.addTo(all);
             }
         }
         return all;

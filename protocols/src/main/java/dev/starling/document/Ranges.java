@@ -103,7 +103,12 @@ final class Ranges {
     }
 
     void add(Replica client, long from, long length) {
-        byClient.computeIfAbsent(client, any -> new Spans()).add(from, from + length);
+        Spans spans = byClient.get(client);
+        if (spans == null) {
+            spans = new Spans();
+            byClient.put(client, spans);
+        }
+        spans.add(from, from + length);
     }
 
     void addAll(Ranges others) {

@@ -8,11 +8,17 @@ import org.jspecify.annotations.Nullable;
 final class Replica {
     private static final Struct[] NONE = {};
 
+    /** After so many steps a search halves what is left, so that no clocks make it slow. */
+    private static final int GUESSES = 4;
+
     /** 32 bits with Yjs 13, 53 with others; compared as numbers. */
     final long id;
 
     private Struct[] structs = NONE;
     private int size;
+
+    /** Where the last search ended: the next one is mostly for a neighbour. */
+    private int found;
 
     /** How it has grown in the transactions that are not over. */
     private Transaction.@Nullable Growth oldest;
@@ -82,18 +88,27 @@ final class Replica {
         if (last.clock <= clock) {
             return high;
         }
-        // Clocks are spread evenly more often than not.
-        int middle = (int) ((double) clock / last.end() * high);
-        while (low <= high) {
+        int middle = Math.min(found, high);
+        for (int step = 0; low <= high; step++) {
             Struct struct = structs[middle];
             if (struct.clock > clock) {
                 high = middle - 1;
-            } else if (struct.end() <= clock) {
+            } else if (struct.clock + struct.length <= clock) {
                 low = middle + 1;
             } else {
+                found = middle;
                 return middle;
             }
-            middle = (low + high) >>> 1;
+            if (step == 0) {
+                middle = middle < low ? low : high;
+            } else if (step < GUESSES && low < high) {
+                // Clocks are spread evenly more often than not.
+                long first = structs[low].clock;
+                double share = (double) (clock - first) / (structs[high].clock - first + 1);
+                middle = share < 1 ? low + (int) (share * (high - low)) : high;
+            } else {
+                middle = (low + high) >>> 1;
+            }
         }
         throw new IllegalStateException("clock " + clock + " of client " + id + " is missing");
     }

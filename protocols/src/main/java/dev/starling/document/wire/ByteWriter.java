@@ -8,6 +8,7 @@ public final class ByteWriter {
     /** What half a surrogate pair becomes, as in JavaScript: U+FFFD. */
     private static final int REPLACEMENT = 0xfffd;
 
+    private static final int NUMBER_BYTES_MAX = 10;
     private static final int SHORT_TEXT = 64;
 
     private byte[] bytes;
@@ -59,11 +60,16 @@ public final class ByteWriter {
     /** Sign and amount, so that there is a −0. */
     public void varInt(long amount, boolean negative) {
         long rest = amount >>> 6;
-        u8((rest > 0 ? 0x80 : 0) | (negative ? 0x40 : 0) | ((int) amount & 0x3f));
-        while (rest > 0) {
-            u8((rest > 0x7f ? 0x80 : 0) | ((int) rest & 0x7f));
-            rest >>>= 7;
+        grow(NUMBER_BYTES_MAX);
+        byte[] to = bytes;
+        int at = size;
+        int next = (negative ? 0x40 : 0) | ((int) amount & 0x3f);
+        for (; rest > 0; rest >>>= 7) {
+            to[at++] = (byte) (next | 0x80);
+            next = (int) rest & 0x7f;
         }
+        to[at] = (byte) next;
+        size = at + 1;
     }
 
     /** The length in bytes, then UTF-8. */
