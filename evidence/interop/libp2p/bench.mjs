@@ -2,8 +2,9 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
+import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { endAll } from '../children.mjs'
+import { endAll as endOurs } from '../children.mjs'
 import { findJava } from '../java.mjs'
 import { build, findNode, js, starling } from './peers.mjs'
 
@@ -16,9 +17,14 @@ const { values: args } = parseArgs({
     'warm-ups': { type: 'string' }, // in place of those below
     only: { type: 'string', default: '' }, // parts of measurements' names, with commas between
     json: { type: 'string' }, // a file for the results; '-' is stdout in place of the table
+    release: { type: 'string' }, // the folder of another Starling, which takes js-libp2p's place
     'js-only': { type: 'boolean', default: false }
   }
 })
+const ofRelease = file => args.release && import(pathToFileURL(`${args.release}/evidence/interop/${file}`))
+const [release, releaseChildren] = [await ofRelease('libp2p/peers.mjs'), await ofRelease('children.mjs')]
+const [OTHER, OTHER_NAME] = release ? ['release', 'the release'] : ['js', 'js-libp2p']
+const endAll = () => Promise.all([endOurs(), releaseChildren?.endAll()])
 const REPETITIONS = Number(args.repetitions)
 const BYTES = Number(args.mib) * (1 << 20)
 const LONG_MS = 600_000
@@ -89,8 +95,8 @@ async function latency (pair) {
 }
 
 // Until compilers have nothing left to do: HotSpot's takes longer than V8's, which js-libp2p's slowness would make us wait for.
-const BULK_WARM_UPS = { js: 10, starling: 20, bare: 6 }
-const CONNECTION_WARM_UPS = { js: 5, starling: 30 }
+const BULK_WARM_UPS = { js: 10, starling: 20, release: 20, bare: 6 }
+const CONNECTION_WARM_UPS = { js: 5, starling: 30, release: 30 }
 
 /** Each measurement and whether more of its first figure is better. */
 const MEASUREMENTS = {
@@ -151,7 +157,7 @@ function advantage (ours, theirs, more) {
 }
 
 async function measure (security) {
-  const kinds = args['js-only'] ? { js } : { js, starling }
+  const kinds = args['js-only'] ? { js } : { [OTHER]: release?.starling ?? js, starling }
   const pairs = {}
   for (const [kind, start] of Object.entries(kinds)) pairs[kind] = await connected(start, security)
   const results = {}
@@ -159,9 +165,9 @@ async function measure (security) {
     if (!args.only.split(',').some(part => name.includes(part))) continue
     // Over QUIC a connection has as many streams as the other side permits, which are fewer.
     if (alone && (!pairs.starling || args.transport === 'quic')) continue
-    const asked = Object.entries(pairs).filter(([kind]) => !alone || kind === 'starling')
+    const asked = Object.entries(pairs).filter(([kind]) => !alone || kind !== 'js')
     const runs = Object.fromEntries(asked.map(([kind, pair]) => [kind, () => run(pair)]))
-    if (yardstick && pairs.starling && args.transport !== 'quic') runs.bare = () => yardstick(pairs.starling, security)
+    if (yardstick && !release && pairs.starling && args.transport !== 'quic') runs.bare = () => yardstick(pairs.starling, security)
     const samples = Object.fromEntries(Object.keys(runs).map(kind => [kind, []]))
     const warmUp = kind => Number(args['warm-ups'] ?? warmUps[kind] ?? 1)
     for (let repetition = -Math.max(...Object.keys(runs).map(warmUp)); repetition < REPETITIONS; repetition++) {
@@ -173,7 +179,7 @@ async function measure (security) {
       }
     }
     results[name] = Object.fromEntries(Object.entries(samples).map(([kind, list]) => [kind, summary(list)]))
-    if (samples.starling && samples.js) results[name].advantage = advantage(samples.starling, samples.js, more)
+    if (samples.starling && samples[OTHER]) results[name].advantage = advantage(samples.starling, samples[OTHER], more)
     if (samples.bare) results[name].ofBare = advantage(samples.starling, samples.bare, more)
   }
   await endAll()
@@ -201,7 +207,7 @@ function machine () {
   }
 }
 
-const method = `Two processes of one kind over loopback (${args.transport}), connected once and kept for all repetitions; js-libp2p
+const method = `Two processes of one kind over loopback (${args.transport}), connected once and kept for all repetitions; ${OTHER_NAME}
 and Starling take turns measurement by measurement, so that both see the same machine. One repetition to warm up (bulk twenty, js-libp2p ten, which is when neither gets faster any more), then
 ${REPETITIONS}; median and quartiles. Bulk is perf 1.0.0 over one stream, ${args.mib} MiB; a connection is dialed, secured, multiplexed
 and closed (${HANDSHAKES} a repetition; thirty to warm up, js-libp2p five), Starling's also identified; a stream is opened, echoes 32 bytes and is closed
@@ -209,13 +215,13 @@ and closed (${HANDSHAKES} a repetition; thirty to warm up, js-libp2p five), Star
 with compilers and collectors. "Bare" is the JDK's cipher over a blocking socket between the two processes of Starling.`
 
 function table (results) {
-  const rows = [['', '', 'js-libp2p', 'Starling', 'better by', 'bare cipher', 'of bare']]
+  const rows = [['', '', OTHER_NAME, 'Starling', 'better by', 'bare cipher', 'of bare']]
   const text = value => value >= 100 ? value.toFixed(0) : value.toPrecision(3)
   const cell = figure => figure ? `${text(figure.median)} (${text(figure.q1)}-${text(figure.q3)})` : ''
   for (const [security, measurements] of Object.entries(results)) {
-    for (const [name, { js, starling, advantage, bare, ofBare }] of Object.entries(measurements)) {
-      Object.keys(starling ?? js).forEach((figure, i) => rows.push([
-        i === 0 ? `${security}: ${name}` : '', figure, cell(js?.[figure]), cell(starling?.[figure]),
+    for (const [name, { [OTHER]: other, starling, advantage, bare, ofBare }] of Object.entries(measurements)) {
+      Object.keys(starling ?? other).forEach((figure, i) => rows.push([
+        i === 0 ? `${security}: ${name}` : '', figure, cell(other?.[figure]), cell(starling?.[figure]),
         i === 0 && advantage ? `x ${cell(advantage)}` : '',
         cell(bare?.[figure]),
         i === 0 && ofBare ? cell(ofBare) : ''
@@ -227,6 +233,7 @@ function table (results) {
 }
 
 if (!args['js-only']) build()
+release?.build()
 const about = machine()
 const results = {}
 try {
