@@ -8,7 +8,6 @@ import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -25,11 +24,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,10 +41,6 @@ public final class OpenDocument implements AutoCloseable {
     /** How long an exchange may stand still. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** The longest document that is sent at once. */
-    private static final int FRAME_BYTES_MAX = 64 << 20;
-    /** Read before anybody has shown that he knows the secret; enough for 100,000 clients. */
-    private static final int VECTOR_BYTES_MAX = 1 << 20;
     /** Longer changes are fetched by those who hear of them. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
@@ -62,21 +55,17 @@ public final class OpenDocument implements AutoCloseable {
     private static final byte UPDATE = 0;
     private static final byte NEWS = 1;
     private static final byte PRESENCE = 2;
-    /** The last word of a comparison whose difference was not taken. */
-    private static final byte REFUSED = 1;
-
     /** Whose changes come from other peers, and are not told to them again. */
     private enum Origin {
         OTHERS
     }
 
-    private final Peer peer;
     private final ProtocolHost host;
     private final Room room;
     private final Predicate<OpenDocument> closed;
     private final Topic topic;
     private final Subscription messages;
-    private final Inbox<Runnable> comparing;
+    private final Comparing comparing;
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
@@ -89,8 +78,7 @@ public final class OpenDocument implements AutoCloseable {
 
     private final Document document;
     private final Chance random;
-    private final Set<PeerId> compared = new HashSet<>();
-    private final Untold untold;
+    private final Untold untold = new Untold();
     private final Retry gap = new Retry(COMPARE_NS);
     private final Retry fetching = new Retry(COMPARE_NS);
     private final Map<String, History> histories = new LinkedHashMap<>();
@@ -123,14 +111,12 @@ public final class OpenDocument implements AutoCloseable {
             Function<Document, @Nullable Kept> keeping,
             Predicate<OpenDocument> closed) {
         this.troubles = troubles;
-        this.peer = peer;
         host = ProtocolHost.of(peer);
         this.room = room;
         this.closed = closed;
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
         glimpses = new GlimpseStreams(peer, host, room, random, this::give);
-        untold = new Untold(random);
         long empty = document.weight();
         kept = keeping.apply(document);
         loaded = document.weight() - empty;
@@ -140,7 +126,7 @@ public final class OpenDocument implements AutoCloseable {
                 (Boolean byOthers) -> observers.forEach(observer -> observer.accept(byOthers)),
                 change -> 0,
                 ended -> {});
-        comparing = host.inbox("comparing " + room.name(), Runnable::run, task -> 0, ended -> {});
+        comparing = new Comparing(this, peer, room, random, troubles);
         topic = gossip.topic(room.topic());
         messages = topic.subscribe(this::received);
         timer = host.home().timer(this::look);
@@ -204,9 +190,7 @@ public final class OpenDocument implements AutoCloseable {
         if (!topic.awaitPeers(1, timeout)) {
             return false;
         }
-        Pending<Boolean> done = host.pending();
-        comparing.put(() -> done.complete(topic.peers().stream().anyMatch(this::compare)));
-        return done.await(timeout).orElse(false);
+        return comparing.withAnyOf(topic).await(timeout).orElse(false);
     }
 
     /**
@@ -328,7 +312,7 @@ public final class OpenDocument implements AutoCloseable {
                     fetchUntilNs = nowNs + FETCH_NS;
                     fetching.isDue(false, nowNs);
                 }
-                comparing.put(() -> compare(message.via()));
+                comparing.soon(message.via());
             }
             case PRESENCE -> give(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
             default -> host.count("documents-unreadable");
@@ -377,10 +361,9 @@ public final class OpenDocument implements AutoCloseable {
                 return;
             }
             nowNs = now;
-            untold.due(now)
-                    // Of a long one all have heard, and fetch it.
-                    .filter(update -> update.length < MESSAGE_BYTES_MAX || now > fetchUntilNs + FETCH_NS)
-                    .ifPresent(this::publish);
+            if (untold.isDue(now)) {
+                comparing.inviteAll(neighbours);
+            }
             groups.forEach(group -> group.time(now));
             for (History history : histories.values()) {
                 if (history.time(now)) {
@@ -391,46 +374,24 @@ public final class OpenDocument implements AutoCloseable {
                 presence.time(now);
                 glimpses.look(neighbours, now);
             }
-            compared.retainAll(neighbours);
-            for (PeerId neighbour : neighbours) {
-                if (compared.add(neighbour)) {
-                    comparing.put(() -> compare(neighbour));
-                }
-            }
+            comparing.look(neighbours);
             PeerId teller = fetchFrom;
             if (fetching.isDue(now < fetchUntilNs, now) && teller != null) {
-                comparing.put(() -> compare(teller));
+                comparing.soon(teller);
             }
             boolean lacking = gap.isDue(document.isWaiting(), now);
             if (!neighbours.isEmpty() && (lacking || now >= compareNs)) {
                 compareNs = now + COMPARE_NS;
                 PeerId any = neighbours.get(random.nextInt(neighbours.size()));
-                comparing.put(() -> compare(any));
+                comparing.soon(any);
             }
         }
         timer.at(now + LOOK_NS);
     }
 
-    /** We ask: each learns what the other has, and gives what he lacks. */
-    private boolean compare(PeerId neighbour) {
-        try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(PATIENCE);
-            stream.write(room.id().toArray());
-            write(stream, locked(Document::stateVector));
-            byte[] lacking = read(stream, FRAME_BYTES_MAX);
-            byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-            write(stream, locked(mine -> mine.difference(theirs)));
-            stream.closeWrite();
-            boolean taken = took(lacking);
-            // An end without a word tells that the other side has taken it in.
-            return stream.read().length == 0 && taken;
-        } catch (PeerException | MalformedUpdate notNow) {
-            host.count("documents-not-compared");
-            synchronized (lock) {
-                compared.remove(neighbour);
-            }
-            return false;
-        }
+    /** Somebody wants to compare. */
+    void answer(Stream stream) {
+        comparing.answer(stream);
     }
 
     /** Somebody wants to see where those point who are here. */
@@ -446,20 +407,8 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** Somebody asks. */
-    void answer(Stream stream) {
-        byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-        write(stream, locked(mine -> mine.difference(theirs)));
-        write(stream, locked(Document::stateVector));
-        if (!took(read(stream, FRAME_BYTES_MAX))) {
-            // No reset: then he would send it all again at once.
-            stream.write(new byte[] {REFUSED});
-        }
-        stream.close();
-    }
-
     /**
-     * What a neighbour had and we had not. Whoever was in company before tells it to the others there: it was written while they were
+     * What a neighbour had and we had not. Whoever was in company before hands it on to his neighbours: it was written while they were
      * apart. Somebody who has only come does not, since they all know it.
      *
      * @return false where it is no update, or there is no room for it
@@ -474,30 +423,6 @@ public final class OpenDocument implements AutoCloseable {
             caughtUp = true;
             return taken;
         }
-    }
-
-    private void write(Stream stream, byte[] content) {
-        byte[] sealed = room.sealed(content, random);
-        if (sealed.length > FRAME_BYTES_MAX) {
-            troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
-        }
-        stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
-                .putInt(sealed.length)
-                .put(sealed)
-                .array());
-    }
-
-    private byte[] read(Stream stream, int bytesMax) {
-        int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
-        if (length < 0 || length > bytesMax) {
-            if (bytesMax == FRAME_BYTES_MAX) {
-                troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
-            }
-            stream.reset();
-            throw new PeerException(PeerException.Code.TOO_LARGE, "a document of " + length + " bytes");
-        }
-        return room.opened(stream.readExactly(length))
-                .orElseThrow(() -> new MalformedUpdate("sealed with another secret"));
     }
 
     // ---- the end

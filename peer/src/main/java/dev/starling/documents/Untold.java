@@ -5,31 +5,24 @@ import dev.starling.document.Updates;
 import dev.starling.document.wire.MalformedUpdate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.random.RandomGenerator;
 
 /**
- * What a neighbour had and we had not. Where it was written apart, others lack it, too; but mostly it is on its way in the topic, or several
- * have got it at once. So it is told after a moment, unless somebody has told it by then. Under the document's lock.
+ * What a neighbour had and we had not. Where it was written apart, others lack it, too; but mostly it is on its way in the topic. If it
+ * has not come there after a moment, the neighbours are invited to fetch it, and do the same. Told in the topic, what each of a thousand has caught
+ * up with would go to all of them. Under the document's lock.
  */
 final class Untold {
-    private static final long LEAST_NS = 1_000_000_000L;
-    private static final long MOST_NS = 4_000_000_000L;
+    private static final long PATIENCE_NS = 2_000_000_000L;
     private static final int HEARD_BYTES_MAX = 1 << 20;
 
-    private final RandomGenerator random;
     private final List<byte[]> news = new ArrayList<>();
     private final List<byte[]> heard = new ArrayList<>();
     private int heardBytes;
     private long dueNs = Env.NEVER;
 
-    Untold(RandomGenerator random) {
-        this.random = random;
-    }
-
     void got(byte[] update, long nowNs) {
         if (news.isEmpty()) {
-            dueNs = nowNs + random.nextLong(LEAST_NS, MOST_NS);
+            dueNs = nowNs + PATIENCE_NS;
         }
         news.add(update);
     }
@@ -42,17 +35,15 @@ final class Untold {
         }
     }
 
-    /** What is to be told now. */
-    Optional<byte[]> due(long nowNs) {
+    /** Whether the neighbours are to be invited now. */
+    boolean isDue(long nowNs) {
         if (nowNs < dueNs) {
-            return Optional.empty();
+            return false;
         }
         try {
-            byte[] all = Updates.merge(List.copyOf(news));
-            return Updates.isWithin(all, heard) ? Optional.empty() : Optional.of(all);
+            return !Updates.isWithin(Updates.merge(List.copyOf(news)), heard);
         } catch (MalformedUpdate tooLong) {
-            // Neighbours get it when they ask.
-            return Optional.empty();
+            return true;
         } finally {
             news.clear();
             heard.clear();

@@ -8,6 +8,7 @@ import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Shelf;
+import dev.starling.topics.Gossip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,6 +110,9 @@ class DocumentsTest {
         assertThat(world.runUntil(
                         () -> others.stream().allMatch(one -> text(one).equals("x")), Duration.ofSeconds(6)))
                 .isTrue();
+        // Her own change. What she has caught up with went to neighbours: in the topic everybody's would go to
+        // everybody.
+        assertThat(Gossip.on(first).counters()).containsEntry("published", 1L);
     }
 
     @Test
