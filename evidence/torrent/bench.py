@@ -4,7 +4,7 @@ import contextlib, filecmp, os, shutil, statistics, subprocess, sys, tempfile, t
 STARLING = os.environ['STARLING']
 MIB = int(sys.argv[1]) if len(sys.argv) > 1 else 1024
 REPETITIONS = int(sys.argv[2]) if len(sys.argv) > 2 else 3
-# By uTP libtorrent is slow, and runs once.
+# By uTP libtorrent is slow, and runs once, with a shorter file.
 UTP_MIB = min(MIB, 256)
 NO_TCP = 'table ip bench { chain out { type filter hook output priority 0; tcp dport 50000 reject with tcp reset; }; }'
 PATIENCE = 120
@@ -124,14 +124,15 @@ try:
         measured[program, seeds] = row(f'{name}, {seeds} {"seed" if seeds == 1 else "seeds"}', MIB, runs)
     # Starling speaks uTP with those who let no connection in.
     subprocess.run(['nft', NO_TCP], check=True)
-    make(UTP_MIB)
     pairs = {pair: [] for pair in [(libtorrent, libtorrent), (starling, libtorrent), (libtorrent, starling), (starling, starling)]}
     for (giving, fetching), runs in pairs.items():
         name = f'uTP, {giving.__name__} to {fetching.__name__}'
+        mib, times = (UTP_MIB, 1) if libtorrent in (giving, fetching) else (MIB, REPETITIONS)
+        make(mib)
         try:
-            for _ in range(1 if libtorrent in (giving, fetching) else REPETITIONS):
+            for _ in range(times):
                 runs.append(run(giving, 1, fetching, 'utp'))
-            measured[giving, fetching] = row(name, UTP_MIB, runs)
+            measured[giving, fetching] = row(name, mib, runs)
         except TimeoutError as slow:
             print(f'{name:36}{slow}', flush=True)
 finally:
