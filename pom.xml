@@ -54,6 +54,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <picocli.version>4.7.7</picocli.version>
+    <conscrypt.version>2.9.0</conscrypt.version>
     <jline.version>4.6.0</jline.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <xchart.version>3.8.8</xchart.version>
@@ -233,6 +234,11 @@
         <groupId>dev.starling</groupId>
         <artifactId>starling-picocli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.conscrypt</groupId>
+        <artifactId>conscrypt-openjdk-uber</artifactId>
+        <version>${conscrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -1,5 +1,5 @@
 /** Programs on top of Starling: the command line. */
-@SuppressWarnings("requires-automatic") // Jedis has no module descriptor yet.
+@SuppressWarnings("requires-automatic") // Jedis and Conscrypt have no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;
     requires dev.starling.cluster;
@@ -11,6 +11,7 @@ module dev.starling.apps {
     requires io.nayuki.qrcodegen;
     requires jdk.management;
     requires jdk.unsupported;
+    requires org.conscrypt;
     requires org.jline.reader;
     requires redis.clients.jedis;
     requires tools.jackson.core;

@@ -1,6 +1,7 @@
 package dev.starling.cli;
 
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.NativeCurves;
 import dev.starling.cli.frame.RealWorlds;
 import dev.starling.cli.frame.Shell;
 import java.io.FileDescriptor;
@@ -24,6 +25,9 @@ public final class Starling {
         System.setProperty("picocli.disable.closures", "true");
         // Times have converters of our own; picocli's would set up the JDK's calendars and databases.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        if (Boolean.getBoolean("starling.nativeCurves")) {
+            NativeCurves.loadWhenBusy();
+        }
         RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run(worlds);

@@ -27,9 +27,12 @@ public final class Ed25519 {
 
     /** Whether {@code signature} is one of {@code message} by {@code publicKey}; false for wrong lengths, never throws. */
     public static boolean verify(byte[] publicKey, byte[] message, byte[] signature) {
-        return publicKey.length == 32
-                && signature.length == 64
-                && org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
+        if (publicKey.length != 32 || signature.length != 64) {
+            return false;
+        }
+        CurveProvider fast = CurveProvider.take();
+        return (fast != null && fast.confirms(publicKey, message, signature))
+                || org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
                         signature, 0, publicKey, 0, message, 0, message.length);
     }
 }

@@ -33,8 +33,12 @@ public final class X25519 {
     public static boolean agree(byte[] secret, byte[] peerPublic, byte[] out32) {
         requireKey("secret", secret);
         requireKey("shared secret", out32);
-        return peerPublic.length == KEY_BYTES
-                && org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
+        if (peerPublic.length != KEY_BYTES) {
+            return false;
+        }
+        CurveProvider fast = CurveProvider.take();
+        return (fast != null && fast.agrees(secret, peerPublic, out32))
+                || org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
     }
 
     /**

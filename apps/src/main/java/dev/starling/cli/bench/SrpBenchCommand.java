@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.identity.CurveProvider;
 import dev.starling.testbed.srp.Bench;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -68,7 +69,11 @@ final class SrpBenchCommand extends CliCommand {
             bench.beside(new Endpoint(IpAddress.LOOPBACK, beside));
         }
         parts.forEach(bench::run);
-        return table.end() ? ExitCode.DONE : ExitCode.FAILED;
+        boolean met = table.end();
+        if (parts.contains(Bench.Part.OPEN)) {
+            console.note("the curves were those of " + CurveProvider.name().orElse("BouncyCastle"));
+        }
+        return met ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private static long liveHeapBytes() {
