@@ -6,6 +6,8 @@ enum Count {
     RECEIVED_BYTES("socket.receivedBytes"),
     SENT("socket.sent"),
     SENT_BYTES("socket.sentBytes"),
+    /** Of those that were sent. */
+    SENT_IN_BATCHES("socket.sentInBatches"),
     /** The kernel's send buffer was full. */
     SEND_WOULD_BLOCK("socket.drop.sendWouldBlock"),
     /** No route, or an address of a family that the socket does not speak. */

@@ -265,6 +265,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     }
 
     private void round(MachineRun<C, E> run, List<UdpSocket> ready) throws IOException {
+        sockets.flush();
         select(run, ready);
         woken.set(false);
         for (int i = 0; i < options.queuedPerRound() && work(run); i++) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /** The numbered sockets of one loop, and what is lost at them. For the loop's thread, except {@link #locals()}. */
 final class SocketTable {
@@ -25,6 +26,14 @@ final class SocketTable {
         void received(int socket, Endpoint from, byte[] data);
     }
 
+    /** So many datagrams of a round leave at once: an answer waits for nothing. */
+    private static final int AT_ONCE = 2;
+
+    /** After so many rounds with so many datagrams, batches are worth what it takes to set them up. */
+    private static final int BUSY_ROUNDS = 200;
+
+    private static final int BUSY_DATAGRAMS = 16;
+
     private final Selector selector;
     private final LoopOptions options;
     private final Counts counts;
@@ -32,6 +41,11 @@ final class SocketTable {
     private final EndpointCache cache = new EndpointCache();
     private final ByteBuffer receiveBuffer;
     private final ByteBuffer sendBuffer;
+    private int sentInRound;
+    private long busyRounds;
+
+    /** Of the main socket, once it has been busy. */
+    private volatile @Nullable Batches batches;
 
     SocketTable(Selector selector, LoopOptions options, Counts counts) {
         this.selector = selector;
@@ -75,6 +89,7 @@ final class SocketTable {
     }
 
     void close(int number) {
+        flush();
         UdpSocket socket = open.remove(number);
         if (socket != null) {
             close(socket);
@@ -91,6 +106,7 @@ final class SocketTable {
     }
 
     void closeAll() {
+        flush();
         open.values().forEach(SocketTable::close);
         open.clear();
     }
@@ -102,13 +118,42 @@ final class SocketTable {
         return locals;
     }
 
-    /** Sends or drops, and counts either. */
+    /** Sends or drops, and counts either; by the next {@link #flush} at the latest. */
     void send(int number, Endpoint to, byte[] data) {
         UdpSocket socket = open.get(number);
         if (socket == null) {
             counts.add(Count.SEND_NO_SOCKET);
             return;
         }
+        Batches busy = batches;
+        if (++sentInRound > AT_ONCE && busy != null && busy.socket.equals(socket)) {
+            busy.add(to, data);
+        } else {
+            send(socket, to, data);
+        }
+    }
+
+    /** A round is over. */
+    void flush() {
+        Batches busy = batches;
+        if (busy != null) {
+            busy.flush();
+        } else if (sentInRound >= BUSY_DATAGRAMS && ++busyRounds == BUSY_ROUNDS) {
+            Thread.ofPlatform().daemon().name("starling-batches").start(this::setUpBatches);
+        }
+        sentInRound = 0;
+    }
+
+    private void setUpBatches() {
+        UdpSocket main = open.get(DatagramLoop.MAIN);
+        if (main != null) {
+            batches = SegmentOption.of(main.local())
+                    .map(option -> new Batches(main, option, cache, counts, (to, data) -> send(main, to, data)))
+                    .orElse(null);
+        }
+    }
+
+    private void send(UdpSocket socket, Endpoint to, byte[] data) {
         try {
             ByteBuffer bytes = data.length <= sendBuffer.capacity()
                     ? sendBuffer.clear().put(data).flip()

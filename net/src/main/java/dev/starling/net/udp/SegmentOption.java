@@ -1,0 +1,89 @@
+package dev.starling.net.udp;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import dev.starling.core.Endpoint;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Linux's {@code UDP_SEGMENT} (udp(7), from 4.18 on) of one socket: the kernel cuts what is sent into datagrams of this length. The JDK has neither the
+ * option nor tells a socket's descriptor. For one thread, and while the socket is open: afterwards the descriptor is another one's.
+ */
+final class SegmentOption {
+    private static final int SOL_UDP = 17;
+    private static final int UDP_SEGMENT = 103;
+    private static final int INODE_COLUMN = 9;
+
+    private final MethodHandle setsockopt;
+    private final MemorySegment value = Arena.ofAuto().allocate(JAVA_INT);
+    private final int descriptor;
+    private int bytes;
+
+    @SuppressWarnings("restricted") // asked for in of()
+    private SegmentOption(int descriptor) {
+        this.descriptor = descriptor;
+        Linker linker = Linker.nativeLinker();
+        setsockopt = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("setsockopt"),
+                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    }
+
+    /** Of the socket that is bound there; empty on other systems, and without {@code --enable-native-access}. Takes up to a tenth of a second. */
+    static Optional<SegmentOption> of(Endpoint local) {
+        if (!SegmentOption.class.getModule().isNativeAccessEnabled()) {
+            return Optional.empty();
+        }
+        String address = KernelDrops.hex(local);
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            List<String> bound =
+                    Files.readAllLines(Path.of("/proc/self/net", local.ip().v4() ? "udp" : "udp6")).stream()
+                            .map(line -> line.trim().split(" +"))
+                            .filter(columns -> columns.length > INODE_COLUMN && columns[1].equals(address))
+                            .map(columns -> "socket:[" + columns[INODE_COLUMN] + "]")
+                            .toList();
+            for (Path descriptor : descriptors) {
+                if (bound.equals(List.of(target(descriptor)))) {
+                    return Optional.of(new SegmentOption(
+                            Integer.parseInt(descriptor.getFileName().toString())));
+                }
+            }
+        } catch (IOException | UnsupportedOperationException notThisSystem) {
+            // Each datagram is sent by itself.
+        }
+        return Optional.empty();
+    }
+
+    private static String target(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (IOException closedMeanwhile) {
+            return "";
+        }
+    }
+
+    /** Whether the kernel has taken it; 0 cuts nothing. */
+    boolean set(int wanted) {
+        if (wanted != bytes) {
+            value.set(JAVA_INT, 0, wanted);
+            try {
+                if ((int) setsockopt.invokeExact(descriptor, SOL_UDP, UDP_SEGMENT, value, Integer.BYTES) == 0) {
+                    bytes = wanted;
+                }
+            } catch (Throwable broken) {
+                throw new IllegalStateException("setsockopt cannot be called", broken);
+            }
+        }
+        return wanted == bytes;
+    }
+}
