@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Two neighbours give each other what the other lacks of a document. We ask one after another, so that nothing comes twice. Safe to use from any
@@ -39,6 +41,7 @@ final class Comparing {
     private final Troubles troubles;
     private final Inbox<Runnable> turns;
     private final Set<PeerId> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> asking = ConcurrentHashMap.newKeySet();
     private final Set<PeerId> compared = ConcurrentHashMap.newKeySet();
 
     Comparing(OpenDocument document, Peer peer, Room room, Chance random, Troubles troubles) {
@@ -65,7 +68,12 @@ final class Comparing {
         if (waiting.add(neighbour)) {
             turns.put(() -> {
                 waiting.remove(neighbour);
-                turn(neighbour);
+                if (asking.contains(neighbour)) {
+                    // He is slow, and is asked again when he has answered.
+                    compared.remove(neighbour);
+                } else {
+                    turn(neighbour, same -> {});
+                }
             });
         }
     }
@@ -73,7 +81,20 @@ final class Comparing {
     /** Whether one of them and we have the same afterwards. */
     Pending<Boolean> withAnyOf(Topic topic) {
         Pending<Boolean> done = host.pending();
-        turns.put(() -> done.complete(topic.peers().stream().anyMatch(neighbour -> compare(neighbour, () -> {}))));
+        turns.put(() -> {
+            List<PeerId> neighbours = topic.peers();
+            AtomicInteger left = new AtomicInteger(neighbours.size());
+            if (neighbours.isEmpty()) {
+                done.complete(false);
+            }
+            for (int i = 0; i < neighbours.size() && !done.isDone(); i++) {
+                turn(neighbours.get(i), same -> {
+                    if (same || left.decrementAndGet() == 0) {
+                        done.complete(same);
+                    }
+                });
+            }
+        });
         return done;
     }
 
@@ -81,13 +102,15 @@ final class Comparing {
         neighbours.forEach(neighbour -> host.apart("inviting", () -> invite(neighbour)));
     }
 
-    private void turn(PeerId neighbour) {
+    private void turn(PeerId neighbour, Consumer<Boolean> outcome) {
+        asking.add(neighbour);
         Pending<Boolean> answering = host.pending();
         Pending<Boolean> over = host.pending();
         host.apart("asking", () -> {
             try {
-                compare(neighbour, () -> answering.complete(true));
+                outcome.accept(compare(neighbour, () -> answering.complete(true)));
             } finally {
+                asking.remove(neighbour);
                 answering.complete(false);
                 over.complete(true);
             }

@@ -91,7 +91,6 @@ public final class OpenDocument implements AutoCloseable {
     private byte @Nullable [] news;
 
     private long nowNs;
-    private boolean caughtUp;
     private long compareNs;
     private boolean over;
     private int opened;
@@ -408,19 +407,17 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * What a neighbour had and we had not. Whoever was in company before hands it on to his neighbours: it was written while they were
-     * apart. Somebody who has only come does not, since they all know it.
+     * What a neighbour had and we had not. Our other neighbours may lack it, too.
      *
-     * @return false where it is no update, or there is no room for it
+     * @return false where it is no update, there is no room for it, or the document is closed
      */
     boolean took(byte[] difference) {
         synchronized (lock) {
-            boolean taken = apply(difference);
-            if (news != null && caughtUp) {
+            boolean taken = !over && apply(difference);
+            if (taken && news != null) {
                 untold.got(news, nowNs);
             }
             news = null;
-            caughtUp = true;
             return taken;
         }
     }

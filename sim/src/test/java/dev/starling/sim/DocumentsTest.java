@@ -216,6 +216,19 @@ class DocumentsTest {
     }
 
     @Test
+    void a_dead_neighbour_does_not_keep_it_from_being_shared_with_one_who_lives() {
+        for (int dying = 0; dying < 2; dying++) {
+            Peer first = open();
+            OpenDocument ann = Documents.on(first).open("plan", "secret");
+            List<Peer> others = List.of(open(first), open(first));
+            others.forEach(other -> Documents.on(other).open("plan", "secret"));
+            world.run(Duration.ofSeconds(5));
+            world.crash(others.get(dying));
+            assertThat(ann.share(Duration.ofSeconds(5))).isTrue();
+        }
+    }
+
+    @Test
     void another_secret_is_another_document() {
         Peer first = open();
         OpenDocument ann = Documents.on(first).open("plan", "secret");
