@@ -74,6 +74,12 @@ await check('a word that is being composed, and undo, outlast what others type',
   await ben.keyboard.press('Control+Shift+z')
   await bothHave('Xone 日本!')
 
+  await ben.evaluate(async () => (await starlingRoom.document()).getText('text').applyDelta([{ insert: { image: 1 } }, { insert: 'a\r\n' }]))
+  await bothHave('\ufffca␍\nXone 日本!')
+  await ann.press('#text', 'Control+End')
+  await ann.press('#text', 'Backspace')
+  await bothHave('\ufffca␍\nXone 日本')
+
   const size = () => ann.locator('#board').evaluate(board => [board.clientWidth, board.clientHeight, document.body.scrollHeight])
   const [side, , height] = await size()
   await ben.evaluate(() => Promise.all(Array.from({ length: 60 }, (_, at) => starlingRoom.say(`line ${at}`))))
@@ -116,6 +122,8 @@ await check('a line in a terminal is edited, has any length, and the terminal is
     await type(`\x1b[200~${'x'.repeat(6000)}\r/send ${code}\x1b[201~\r`)
     await ben.event('message', line => line.text.length === 6000)
     await ben.event('message', line => line.text === `/send ${code}`)
+    await type(`\x1b[200~/quit ${code}\x1b[201~\tnow\r`)
+    await ben.event('message', line => line.text === `/quit ${code}\tnow`)
     await type(key)
     await shows(`as it was, ${code}[.]`)
   }

@@ -3,12 +3,19 @@ package dev.starling.cli.frame;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jline.keymap.KeyMap;
+import org.jline.reader.Binding;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.Reference;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.Widget;
 import org.jline.reader.impl.DefaultParser;
+import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.InfoCmp.Capability;
@@ -16,11 +23,16 @@ import org.jline.utils.InfoCmp.Capability;
 /** The line that a person types at the process's terminal: it can be edited, has any length, and stays below what is printed meanwhile. */
 public final class LineEditor implements AutoCloseable {
     private static final int SIGINT = 2;
+    private static final String PASTES_MARKED = "\u001b[?2004h";
     private static final String PASTES_UNMARKED = "\u001b[?2004l";
+
+    /** @param pasted whether its beginning was, as far as the terminal tells; so it is with several lines */
+    public record Entered(List<String> lines, boolean pasted) {}
 
     private final Terminal terminal;
     private final LineReader reader;
     private final Console console;
+    private boolean pasted;
 
     private LineEditor(Terminal terminal, Console console) {
         this.terminal = terminal;
@@ -32,6 +44,38 @@ public final class LineEditor implements AutoCloseable {
                 .parser(new DefaultParser().escapeChars(null).quoteChars(new char[0]))
                 .variable(LineReader.DISABLE_COMPLETION, true)
                 .build();
+        Attributes usual = terminal.getAttributes();
+        KeyMap<Binding> keys = reader.getKeyMaps().get(LineReader.MAIN);
+        Objects.requireNonNull(keys).bind(new Reference(LineReader.SELF_INSERT), "\t");
+        keys.bind((Widget) () -> suspend(usual), KeyMap.ctrl('Z'));
+        Widget paste = Objects.requireNonNull(reader.getWidgets().get(LineReader.BEGIN_PASTE));
+        reader.getWidgets().put(LineReader.BEGIN_PASTE, () -> {
+            pasted |= reader.getBuffer().cursor() == 0;
+            return paste.apply();
+        });
+    }
+
+    /** While a line is edited Ctrl-Z is a key like any other. Returns when the job goes on. */
+    private boolean suspend(Attributes usual) {
+        Attributes editing = terminal.getAttributes();
+        leaveLine();
+        terminal.setAttributes(usual);
+        try {
+            new ProcessBuilder("sh", "-c", "kill -TSTP 0").start().onExit().join();
+        } catch (IOException noShell) {
+            terminal.writer().println("Ctrl-Z does nothing here: " + noShell.getMessage());
+        }
+        terminal.setAttributes(editing);
+        terminal.writer().print(PASTES_MARKED);
+        terminal.puts(Capability.keypad_xmit);
+        reader.callWidget(LineReader.REDRAW_LINE);
+        return true;
+    }
+
+    private void leaveLine() {
+        terminal.puts(Capability.keypad_local);
+        terminal.writer().println(PASTES_UNMARKED);
+        terminal.flush();
     }
 
     /** Empty where nobody types, or the terminal cannot do it; then stdin is read as it comes. */
@@ -61,12 +105,14 @@ public final class LineEditor implements AutoCloseable {
     /**
      * Waits for Enter.
      *
-     * @return several lines where they were pasted; empty at Ctrl-D, and when the terminal is gone
+     * @return empty at Ctrl-D, and when the terminal is gone
      * @throws Stop.Stopped on Ctrl-C
      */
-    public Optional<String> next(String prompt) {
+    public Optional<Entered> next(String prompt) {
         try {
-            return Optional.of(reader.readLine(prompt));
+            pasted = false;
+            List<String> lines = reader.readLine(prompt).lines().toList();
+            return Optional.of(new Entered(lines, pasted || lines.size() > 1));
         } catch (EndOfFileException | IOError over) {
             return Optional.empty();
         } catch (UserInterruptException stopped) {
@@ -80,9 +126,7 @@ public final class LineEditor implements AutoCloseable {
         console.printBy(null);
         try (terminal) {
             if (reader.isReading()) {
-                terminal.puts(Capability.keypad_local);
-                terminal.writer().println(PASTES_UNMARKED);
-                terminal.flush();
+                leaveLine();
             }
         } catch (IOException | IOError gone) {
             // A terminal that was hung up has nothing to be set back.

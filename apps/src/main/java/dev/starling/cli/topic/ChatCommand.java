@@ -23,7 +23,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -195,16 +194,14 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    /** Until the person leaves. Several lines at once were pasted, and may be a stranger's: none is a command. */
+    /** Until the person leaves. What is pasted may be a stranger's, and is no command. */
     private void edit(HostSession session, Conversation talk, LineEditor editor) {
         try (editor) {
             while (!talk.isOver()) {
-                Optional<String> typed = session.await("input", () -> editor.next("> "));
-                List<String> lines = typed.orElse("").lines().toList();
-                lines.forEach(lines.size() == 1 ? talk::typed : talk::say);
-                if (typed.isEmpty()) {
-                    talk.quit();
-                }
+                session.await("input", () -> editor.next("> "))
+                        .ifPresentOrElse(
+                                entered -> entered.lines().forEach(entered.pasted() ? talk::say : talk::typed),
+                                talk::quit);
             }
         } finally {
             // The editor has had them.

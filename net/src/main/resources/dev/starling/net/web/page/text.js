@@ -5,7 +5,7 @@ import { UndoManager } from './yjs.js'
 const moved = (place, delta, behind) => {
   let index = 0
   for (const { retain = 0, insert = '', delete: gone = 0 } of delta) {
-    const come = typeof insert === 'string' ? insert.length : 0
+    const come = typeof insert === 'string' ? insert.length : 1
     index += retain
     if (place > index || (place === index && behind)) place = Math.max(index, place - gone) + come
     index += come
@@ -13,17 +13,22 @@ const moved = (place, delta, behind) => {
   return place
 }
 
-/** What stands between the beginning and the end that two texts have in common. */
-const difference = (before, after) => {
+/** What stands between the beginning and the end that two texts have in common; where letters repeat, the caret tells which are new. */
+const difference = (before, after, caret) => {
   const most = Math.min(before.length, after.length)
   let from = 0, rest = 0
-  while (from < most && before[from] === after[from]) from++
-  while (rest < most - from && before.at(-1 - rest) === after.at(-1 - rest)) rest++
+  const endsAlike = limit => { while (rest < limit && before.at(-1 - rest) === after.at(-1 - rest)) rest++ }
+  endsAlike(Math.min(most, after.length - caret))
+  while (from < most - rest && before[from] === after[from]) from++
+  endsAlike(most - from)
   // Letters of two units stay whole.
   if (from > 0 && /[\ud800-\udbff]/.test(before[from - 1])) from--
   if (rest > 0 && /[\udc00-\udfff]/.test(before.at(-rest))) rest--
   return { from, until: before.length - rest, put: after.slice(from, after.length - rest) }
 }
+
+/** One for each unit, also for what only programs write: an area has no pictures, and would drop carriage returns. */
+const letters = text => text.toDelta().map(({ insert }) => (typeof insert === 'string' ? insert.replaceAll('\r', '␍') : '\ufffc')).join('')
 
 export function bind(area, text) {
   // The browser forgets its own history whenever others write.
@@ -35,7 +40,7 @@ export function bind(area, text) {
   const show = (from, until = from) => {
     const { scrollTop, selectionDirection } = area
     unshown = []
-    shown = text.toString()
+    shown = letters(text)
     if (area.value === shown) return
     area.value = shown
     area.setSelectionRange(from, until, selectionDirection)
@@ -43,15 +48,15 @@ export function bind(area, text) {
   }
   const typed = () => {
     if (composing) return
-    const { from, until, put } = difference(shown, area.value), at = now(from)
-    const caret = until > from || put ? at + put.length : now(area.selectionStart)
+    if (area.value === shown) return show(now(area.selectionStart), now(area.selectionEnd))
+    const { from, until, put } = difference(shown, area.value, area.selectionEnd), at = now(from)
     text.doc.transact(() => {
       if (!unshown.length) text.delete(from, until - from)
       // One by one: what others have put between them stays.
       else for (let i = until - 1; i >= from; i--) text.delete(now(i, true), Math.max(0, now(i + 1) - now(i, true)))
       text.insert(at, put)
     }, area)
-    show(caret)
+    show(at + area.selectionEnd - from)
   }
 
   area.addEventListener('input', typed)
