@@ -30,6 +30,14 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "has classes initialised on another core before there is a world"),
             new Exemption(
+                    "cli.frame.NativeCurves",
+                    Forbidden.EXECUTORS,
+                    "loads a library for all worlds; nobody waits for it"),
+            new Exemption(
+                    "identity.CurveProvider",
+                    Forbidden.THREADS,
+                    "all threads share a count and checked keys: no outcome depends on either"),
+            new Exemption(
                     "cli.peer.StreamWire",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
