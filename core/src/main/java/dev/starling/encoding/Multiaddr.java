@@ -242,7 +242,12 @@ public final class Multiaddr implements Comparable<Multiaddr> {
 
     /** The first component of this protocol. */
     public Optional<Component> first(MultiaddrProtocol protocol) {
-        return components.stream().filter(c -> c.protocol == protocol).findFirst();
+        for (Component component : components) {
+            if (component.protocol == protocol) {
+                return Optional.of(component);
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -72,14 +72,16 @@ public final class Hashes {
 
     /** SHA-256 over the concatenation of {@code parts}; 32 bytes. */
     public static byte[] sha256(byte[]... parts) {
-        MessageDigest digest;
+        return digest(newSha256(), parts);
+    }
+
+    private static MessageDigest newSha256() {
         try {
             // Looking for who provides it takes longer than the hash of an id.
-            digest = (MessageDigest) SHA_256.clone();
+            return (MessageDigest) SHA_256.clone();
         } catch (CloneNotSupportedException otherProvider) {
-            digest = digest("SHA-256");
+            return digest("SHA-256");
         }
-        return digest(digest, parts);
     }
 
     /** SHA-1 over the concatenation of {@code parts}; 20 bytes. For SRP's cache summaries only, never for security. */
@@ -99,7 +101,7 @@ public final class Hashes {
 
     /** HMAC-SHA-256 (RFC 2104) under {@code key} over the concatenation of {@code parts}; 32 bytes. */
     public static byte[] hmacSha256(byte[] key, byte[]... parts) {
-        return hmac("SHA-256", key, parts);
+        return hmac(newSha256(), key, parts);
     }
 
     /** HKDF with SHA-256 and no salt (RFC 5869): {@code length} bytes, at most 8,160, for the purpose that {@code info} names. */
@@ -116,10 +118,10 @@ public final class Hashes {
 
     /** HMAC-SHA-1 under {@code key} over the concatenation of {@code parts}; 20 bytes. For STUN (RFC 8489 §14.5) only. */
     public static byte[] hmacSha1(byte[] key, byte[]... parts) {
-        return hmac("SHA-1", key, parts);
+        return hmac(digest("SHA-1"), key, parts);
     }
 
-    private static byte[] hmac(String hash, byte[] key, byte[]... parts) {
+    private static byte[] hmac(MessageDigest hash, byte[] key, byte[]... parts) {
         // By the JDK's digest, which uses the processor's instructions for it.
         byte[] inner = new byte[HMAC_BLOCK_BYTES];
         byte[] outer = new byte[HMAC_BLOCK_BYTES];

@@ -285,7 +285,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         over = true;
         open = false;
         streams.over(code, closeReason);
-        other.silent(new PeerException(PeerException.Code.CLOSED, "the connection is over: " + closeReason));
+        other.silent(PeerException.Code.CLOSED, "the connection is over: " + closeReason);
         host.undelivered(lost);
         fate.over(this, code, closeReason);
     }
@@ -346,8 +346,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     void notTold(String code, String reason) {
-        other.silent(new PeerException(
-                PeerException.Code.PROTOCOL, remote() + " did not say what it is (" + code + "): " + reason));
+        other.silent(PeerException.Code.PROTOCOL, remote() + " did not say what it is (" + code + "): " + reason);
     }
 
     SelfTold selfTold() {

@@ -32,8 +32,10 @@ final class OtherSide {
     }
 
     /** It will not say anything. */
-    void silent(PeerException why) {
-        first.fail(why);
+    void silent(PeerException.Code code, String why) {
+        if (!first.isDone()) {
+            first.fail(new PeerException(code, why));
+        }
     }
 
     boolean speaks(String protocol) {

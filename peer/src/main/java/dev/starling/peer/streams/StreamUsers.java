@@ -50,7 +50,11 @@ final class StreamUsers {
 
     /** What was written and not handed to the muxer, bytes. */
     long waitingBytes() {
-        return all.values().stream().mapToLong(StreamUser::waitingBytes).sum();
+        long bytes = 0;
+        for (StreamUser user : all.values()) {
+            bytes += user.waitingBytes();
+        }
+        return bytes;
     }
 
     List<Map.Entry<Long, StreamUser>> entries() {
