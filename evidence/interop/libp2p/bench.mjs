@@ -18,6 +18,7 @@ const { values: args } = parseArgs({
     only: { type: 'string', default: '' }, // parts of measurements' names, with commas between
     json: { type: 'string' }, // a file for the results; '-' is stdout in place of the table
     release: { type: 'string' }, // the folder of another Starling, which takes js-libp2p's place
+    'java-curves': { type: 'boolean', default: false }, // as the library alone has them, where ./starling has BoringSSL's
     'js-only': { type: 'boolean', default: false }
   }
 })
@@ -122,13 +123,15 @@ const LISTEN = { tcp: '/ip4/127.0.0.1/tcp/0', ws: '/ip4/127.0.0.1/tcp/0/ws', qui
 
 /** A client that is connected to a server, both processes of one kind. */
 async function connected (start, security) {
+  const nativeCurves = !args['java-curves']
   const [client, server] = [start('client', {
-    security: [security], quiet: true, identify: false, quic: args.transport === 'quic'
+    security: [security], quiet: true, identify: false, nativeCurves, quic: args.transport === 'quic'
   }), start('server', {
     listen: [LISTEN[args.transport]],
     security: [security],
     quiet: true,
-    identify: false
+    identify: false,
+    nativeCurves
   })]
   await Promise.all([client.ready(), server.ready()])
   await client.call('dial', { addr: server.address(args.transport) })
@@ -212,7 +215,8 @@ and Starling take turns measurement by measurement, so that both see the same ma
 ${REPETITIONS}; median and quartiles. Bulk is perf 1.0.0 over one stream, ${args.mib} MiB; a connection is dialed, secured, multiplexed
 and closed (${HANDSHAKES} a repetition; thirty to warm up, js-libp2p five), Starling's also identified; a stream is opened, echoes 32 bytes and is closed
 (${STREAMS}); ping is 32 bytes there and back over one stream (${PINGS}). CPU time is that of the two processes, from /proc/PID/stat,
-with compilers and collectors. "Bare" is the JDK's cipher over a blocking socket between the two processes of Starling.`
+with compilers and collectors. "Bare" is the JDK's cipher over a blocking socket between the two processes of Starling.
+Starling's curves are ${args['java-curves'] ? 'in Java' : "BoringSSL's, as in ./starling"}.${args['warm-ups'] ? ` In this run everything was warmed up ${args['warm-ups']} times.` : ''}`
 
 function table (results) {
   const rows = [['', '', OTHER_NAME, 'Starling', 'better by', 'bare cipher', 'of bare']]

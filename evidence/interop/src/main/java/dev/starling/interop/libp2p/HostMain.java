@@ -4,6 +4,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.identify.PeerRecord;
+import dev.starling.identity.CurveProvider;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.conscrypt.Conscrypt;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -49,10 +51,13 @@ public final class HostMain {
     /**
      * Runs until the command {@code quit} or the end of standard input.
      *
-     * @param args one JSON object of options: listen, security, quiet, defaults, pem
+     * @param args one JSON object of options: listen, security, quiet, defaults, pem, nativeCurves
      */
     public static void main(String[] args) throws IOException {
         JsonNode options = JsonMapper.shared().readTree(args.length == 0 ? "{}" : args[0]);
+        if (options.path("nativeCurves").asBoolean(false) && Conscrypt.isAvailable()) {
+            CurveProvider.use(Conscrypt.newProvider());
+        }
         try (RealWorld world = RealWorld.open(Lines::error)) {
             if (options.has("pem")) {
                 Path pem = Path.of(options.get("pem").asString());
@@ -73,8 +78,8 @@ public final class HostMain {
                 set.security(security);
             }
             if (!options.path("defaults").asBoolean(false)) {
-                set.yamux(yamux -> yamux.streams(
-                        yamux.streams().inboundMax(STREAMS_MAX).outboundMax(STREAMS_MAX)));
+                set.yamux(yamux ->
+                        yamux.streams(yamux.streams().inboundMax(STREAMS_MAX).outboundMax(STREAMS_MAX)));
             }
         });
     }
