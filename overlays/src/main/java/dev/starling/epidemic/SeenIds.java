@@ -14,7 +14,7 @@ public final class SeenIds {
     private static final int[] NO_INDEX = {};
 
     private final int max;
-    /** In the order of arrival, from {@link #oldest} on, going round once it is full. */
+    /** In the order of arrival, from {@link #oldest} on, going round once it is full. A single id needs none. */
     private long[] ring = NONE;
 
     private int oldest;
@@ -43,7 +43,7 @@ public final class SeenIds {
 
     /** Whether this id is remembered. */
     public boolean contains(long id) {
-        return (size > 0 && id == newest) || holds(id);
+        return (size > 0 && id == newest) || (size > 1 && holds(id));
     }
 
     private boolean holds(long id) {
@@ -67,13 +67,21 @@ public final class SeenIds {
         if (contains(id)) {
             return false;
         }
+        long before = newest;
         newest = id;
+        if (size == 0 || max == 1) {
+            size = 1;
+            return true;
+        }
+        if (size == 1) {
+            ring = new long[] {before, 0};
+        }
         if (size == max) {
             replaceOldest(id);
             return true;
         }
         if (size == ring.length) {
-            ring = Arrays.copyOf(ring, Math.min(max, Math.max(2, 2 * size)));
+            ring = Arrays.copyOf(ring, Math.min(max, 2 * size));
         }
         ring[size++] = id;
         if (index.length > 0 || size > PLAIN_MAX) {

@@ -20,6 +20,8 @@ import picocli.CommandLine.Option;
 
 /** A simulation that is an experiment of the laboratory: its runs are independent, so several go at once. */
 abstract class ExperimentSimulation extends Simulation implements Work {
+    private static final int TIDIED_FROM_PEERS = 300_000;
+
     private static final int RUNS = 10;
     private static final int THREADS_MAX = 64;
     /** What changes neither a run's numbers nor belongs to one run. */
@@ -69,7 +71,7 @@ abstract class ExperimentSimulation extends Simulation implements Work {
         Duration before = cpu();
         boolean held;
         if (cluster.isEmpty()) {
-            held = tell(console, progress, each -> Series.run(experiment, firstSeed, count, threads, each));
+            held = tell(console, progress, each -> Series.run(tidy(experiment), firstSeed, count, threads, each));
         } else {
             try (Machines machines = Machines.of(shell(), console, progress, threads, cluster)) {
                 held = tell(console, progress, machines.crew());
@@ -119,5 +121,16 @@ abstract class ExperimentSimulation extends Simulation implements Work {
 
     private static Duration cpu() {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    /** Between runs next to nothing lives. A collection in the middle of the next one would copy all its peers. */
+    private Experiment tidy(Experiment experiment) {
+        if (threads > 1 || peers() < TIDIED_FROM_PEERS) {
+            return experiment;
+        }
+        return seed -> {
+            System.gc();
+            return experiment.run(seed);
+        };
     }
 }

@@ -5,6 +5,8 @@ import java.util.SplittableRandom;
 
 /** Random graphs, drawn from a stream of their own. */
 public final class Graphs {
+    private static final int PLACED_AT_ONCE = 1 << 10;
+
     private Graphs() {}
 
     /**
@@ -127,9 +129,17 @@ public final class Graphs {
         }
         int[] fill = Arrays.copyOf(offsets, peers);
         int[] targets = new int[ends.length];
-        for (int i = 0; i < ends.length; i += 2) {
-            targets[fill[ends[i]]++] = ends[i + 1];
-            targets[fill[ends[i + 1]]++] = ends[i];
+        // First the places of many, then their targets: a write whose place is still being read holds up the reads
+        // behind it.
+        int[] places = new int[PLACED_AT_ONCE];
+        for (int first = 0; first < ends.length; first += places.length) {
+            int count = Math.min(places.length, ends.length - first);
+            for (int i = 0; i < count; i++) {
+                places[i] = fill[ends[first + i]]++;
+            }
+            for (int i = 0; i < count; i++) {
+                targets[places[i]] = ends[(first + i) ^ 1];
+            }
         }
         return new Graph(offsets, targets);
     }
