@@ -58,4 +58,17 @@ class SeenIdsTest {
     void a_set_of_nothing_is_refused() {
         assertThatThrownBy(() -> new SeenIds(0)).hasMessageContaining("at least 1, not 0");
     }
+
+    @Test
+    void the_smallest_sets_remember_just_the_last_ids() {
+        for (int max = 1; max <= 3; max++) {
+            SeenIds seen = new SeenIds(max);
+            for (int last = 1; last <= 6; last++) {
+                assertThat(seen.add(last)).isTrue();
+                for (int id = 0; id <= 7; id++) {
+                    assertThat(seen.contains(id)).isEqualTo(id > Math.max(0, last - max) && id <= last);
+                }
+            }
+        }
+    }
 }
