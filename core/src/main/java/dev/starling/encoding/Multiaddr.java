@@ -80,14 +80,16 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             length += component.length();
         }
         require(!components.isEmpty(), "a multiaddr has at least one component");
-        require(
-                components.size() <= COMPONENTS_MAX,
-                "a multiaddr has at most " + COMPONENTS_MAX + " components, not " + components.size());
-        require(length <= BYTES_MAX, "a multiaddr has at most " + BYTES_MAX + " bytes, not " + length);
+        if (components.size() > COMPONENTS_MAX) {
+throw new IllegalArgumentException("a multiaddr has at most " + COMPONENTS_MAX + " components, not " + components.size());
+}
+        if (length > BYTES_MAX) {
+throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + length);
+}
         for (Component component : components.subList(0, components.size() - 1)) {
-            require(
-                    component.protocol.value != MultiaddrValue.PATH,
-                    "nothing can follow " + component.protocol + ", whose path reaches to the end of the text");
+            if (component.protocol.value == MultiaddrValue.PATH) {
+throw new IllegalArgumentException("nothing can follow " + component.protocol + ", whose path reaches to the end of the text");
+}
         }
         this.components = List.copyOf(components);
         this.bytes = encode(components, length);
@@ -114,9 +116,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
      * @throws IllegalArgumentException when malformed, over a limit, or of a protocol not known here
      */
     public static Multiaddr of(Bytes binary) {
-        require(
-                binary.length() <= BYTES_MAX,
-                "a multiaddr has at most " + BYTES_MAX + " bytes, not " + binary.length());
+        if (binary.length() > BYTES_MAX) {
+throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + binary.length());
+}
         byte[] in = binary.shared();
         List<Component> components = new ArrayList<>();
         int at = 0;
@@ -169,9 +171,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
      */
     public static Multiaddr parse(String text) {
         try {
-            require(
-                    text.length() <= TEXT_CHARS_MAX,
-                    "it has " + text.length() + " characters, more than " + TEXT_CHARS_MAX);
+            if (text.length() > TEXT_CHARS_MAX) {
+throw new IllegalArgumentException("it has " + text.length() + " characters, more than " + TEXT_CHARS_MAX);
+}
             require(text.startsWith("/"), "it does not begin with a slash");
             return new Multiaddr(components(text));
         } catch (IllegalArgumentException e) {
@@ -294,7 +296,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     public Multiaddr withPeerId(PeerId id) {
         Optional<PeerId> present = peerId();
         if (present.isPresent()) {
-            require(present.get().equals(id), this + " leads to another peer than " + id);
+            if (!present.get().equals(id)) {
+throw new IllegalArgumentException(this + " leads to another peer than " + id);
+}
             return this;
         }
         return encapsulate(new Multiaddr(List.of(new Component(MultiaddrProtocol.P2P, id.bytes()))));

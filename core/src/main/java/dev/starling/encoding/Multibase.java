@@ -25,6 +25,9 @@ public enum Multibase {
     /** How many digits base 36 and base 58 take at most: their conversion costs the square of the length. */
     public static final int POSITIONAL_DIGITS_MAX = 2048;
 
+    /** So many digits of base 58 fit into an int, and take one division. */
+    private static final int GROUP_DIGITS = 5;
+
     private static final int QUOTED_MAX = 80;
     private static final Multibase[] BY_PREFIX = new Multibase[128];
 
@@ -185,29 +188,38 @@ public enum Multibase {
         while (zeros < data.length && data[zeros] == 0) {
             zeros++;
         }
-        byte[] digits = new byte[Math.min(POSITIONAL_DIGITS_MAX, (int) ((data.length - zeros) * 1.6) + 1)];
-        int used = 0;
-        for (int i = zeros; i < data.length; i++) {
-            int carry = data[i] & 0xff;
-            for (int k = 0; k < used || carry > 0; k++) {
-                if (k >= digits.length) {
-                    throw tooLong();
-                }
-                carry += k < used ? digits[k] << 8 : 0;
-                digits[k] = (byte) (carry % alphabet.length());
-                carry /= alphabet.length();
-                used = Math.max(used, k + 1);
-            }
-        }
-        if (zeros + used > POSITIONAL_DIGITS_MAX) {
+        if (data.length > POSITIONAL_DIGITS_MAX) {
             throw tooLong();
         }
-        StringBuilder text = new StringBuilder(zeros + used);
-        text.repeat(alphabet.charAt(0), zeros);
-        for (int k = used - 1; k >= 0; k--) {
-            text.append(alphabet.charAt(digits[k]));
+        int base = alphabet.length();
+        long groupBase = Math.powExact(base, GROUP_DIGITS);
+        // The least first; each holds more than three bytes.
+        int[] groups = new int[data.length / 3 + 1];
+        int used = 0;
+        for (int i = zeros; i < data.length; i++) {
+            long carry = data[i] & 0xff;
+            for (int k = 0; k < used; k++) {
+                carry += (long) groups[k] << Byte.SIZE;
+                groups[k] = (int) (carry % groupBase);
+                carry /= groupBase;
+            }
+            if (carry > 0) {
+                groups[used++] = (int) carry;
+            }
         }
-        return text.toString();
+        StringBuilder backwards = new StringBuilder(zeros + used * GROUP_DIGITS);
+        for (int k = 0; k < used; k++) {
+            int group = groups[k];
+            for (int digit = 0; digit < GROUP_DIGITS && (group > 0 || k < used - 1); digit++) {
+                backwards.append(alphabet.charAt(group % base));
+                group /= base;
+            }
+        }
+        backwards.repeat(alphabet.charAt(0), zeros);
+        if (backwards.length() > POSITIONAL_DIGITS_MAX) {
+            throw tooLong();
+        }
+        return backwards.reverse().toString();
     }
 
     private byte[] decodePositional(String text) {

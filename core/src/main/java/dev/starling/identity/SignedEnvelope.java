@@ -1,5 +1,7 @@
 package dev.starling.identity;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
@@ -22,6 +24,12 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
     private static final int PAYLOAD_TYPE_BYTES_MAX = 64;
     private static final int SIGNATURE_BYTES_MAX = 1024;
     private static final int KEY_BYTES_MAX = PublicKey.DATA_BYTES_MAX + 8;
+
+    /**
+     * Hashes of what has held lately, in no order. A peer's record comes again and again: by identify, from topics and
+     * rendezvous points, and to the application. No answer depends on what is here.
+     */
+    private static final AtomicReferenceArray<@Nullable Bytes> HELD = new AtomicReferenceArray<>(1024);
 
     /** Signs a payload. */
     public static SignedEnvelope seal(Identity identity, String domain, Bytes payloadType, Bytes payload) {
@@ -57,7 +65,17 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
 
     /** Whether the signature holds for this domain. */
     public boolean verify(String domain) {
-        return key.verify(signed(domain, payloadType, payload), signature.shared());
+        byte[] signed = signed(domain, payloadType, payload);
+        Bytes claim = Bytes.wrap(Hashes.sha256(prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
+        int place = Math.floorMod(claim.hashCode(), HELD.length());
+        if (claim.equals(HELD.get(place))) {
+            return true;
+        }
+        boolean holds = key.verify(signed, signature.shared());
+        if (holds) {
+            HELD.set(place, claim);
+        }
+        return holds;
     }
 
     private static byte[] signed(String domain, Bytes payloadType, Bytes payload) {

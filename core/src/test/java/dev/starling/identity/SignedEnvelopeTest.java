@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -53,5 +54,21 @@ class SignedEnvelopeTest {
                 .isThrownBy(() -> SignedEnvelope.of(SignedEnvelope.seal(
                                 IDENTITY, "p", TYPE, Bytes.wrap(new byte[SignedEnvelope.PAYLOAD_BYTES_MAX + 1]))
                         .encoded()));
+    }
+
+    @Test
+    void one_that_has_held_vouches_for_no_other() {
+        PublicKey stranger = PublicKey.ed25519(Identity.ofSeed(Bytes.wrap(new byte[32])).publicKey());
+        SignedEnvelope other = SignedEnvelope.seal(IDENTITY, "purpose", TYPE, Bytes.utf8("something else"));
+        List<SignedEnvelope> forged = List.of(
+                new SignedEnvelope(stranger, TYPE, envelope.payload(), envelope.signature()),
+                new SignedEnvelope(envelope.key(), TYPE, other.payload(), envelope.signature()),
+                new SignedEnvelope(envelope.key(), TYPE, envelope.payload(), other.signature()));
+
+        for (int time = 0; time < 2; time++) {
+            assertThat(List.of(envelope, other)).allMatch(each -> each.verify("purpose"));
+            assertThat(forged).noneMatch(each -> each.verify("purpose"));
+            assertThat(envelope.verify("other purpose")).isFalse();
+        }
     }
 }
