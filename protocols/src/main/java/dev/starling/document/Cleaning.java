@@ -10,13 +10,13 @@ final class Cleaning {
         Store store = transaction.document().store();
         Ranges deleted = transaction.deleted();
         List<Replica> clients = deleted.clients();
-        if (collecting) {
+        if (collecting && transaction.hasDeletedContent()) {
             for (Replica client : clients) {
                 collect(client, deleted.of(client));
             }
         }
         for (Replica client : clients) {
-            mergeDeleted(client, deleted.of(client), store);
+            mergeDeleted(client, deleted.of(client), client.before(transaction), store);
         }
         for (Transaction.Growth growth : transaction.grown()) {
             Replica client = growth.client;
@@ -52,9 +52,17 @@ final class Cleaning {
         }
     }
 
-    /** From the right to the left, since what is merged leaves the store. */
-    private static void mergeDeleted(Replica client, Ranges.Spans spans, Store store) {
-        for (int i = spans.size() - 1; i >= 0; i--) {
+    /**
+     * From the right to the left, since what is merged leaves the store.
+     *
+     * @param newFrom the clock from which on all is new, and is merged whether deleted or not
+     */
+    private static void mergeDeleted(Replica client, Ranges.Spans spans, long newFrom, Store store) {
+        int old = 0;
+        while (old < spans.size() && spans.from(old) < newFrom) {
+            old++;
+        }
+        for (int i = old - 1; i >= 0; i--) {
             int at = Math.min(client.size() - 1, 1 + client.find(spans.until(i) - 1));
             while (at > 0 && client.at(at).clock >= spans.from(i)) {
                 at -= 1 + client.mergeToLeft(at, store);

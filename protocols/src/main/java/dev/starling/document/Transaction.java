@@ -33,6 +33,7 @@ final class Transaction {
     private final Document document;
     private final @Nullable Object origin;
     private boolean local;
+    private boolean deletedContent;
     private final Ranges deleted = new Ranges();
     private final List<Growth> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
@@ -78,8 +79,14 @@ final class Transaction {
         document.store().weigh(struct.weight());
     }
 
-    void deleted(Struct struct) {
-        deleted.add(struct.client, struct.clock, struct.length);
+    void deleted(Item item) {
+        deleted.add(item.client, item.clock, item.length);
+        deletedContent |= !(item.content instanceof Content.Deleted);
+    }
+
+    /** False where all that it has deleted came without content, as in a document that is loaded. */
+    boolean hasDeletedContent() {
+        return deletedContent;
     }
 
     Ranges deleted() {
