@@ -31,6 +31,20 @@ public final class BufferedSecureRandom implements RandomGenerator {
         return value;
     }
 
+    /** Takes four bytes, not eight: a relay draws several for each packet. */
+    @Override
+    public int nextInt() {
+        if (at + Integer.BYTES > buffer.length) {
+            refill();
+        }
+        int value = 0;
+        for (int i = 0; i < Integer.BYTES; i++) {
+            value = value << Byte.SIZE | (buffer[at] & 0xff);
+            buffer[at++] = 0;
+        }
+        return value;
+    }
+
     @Override
     public void nextBytes(byte[] bytes) {
         if (bytes.length > buffer.length) {
@@ -42,8 +56,7 @@ public final class BufferedSecureRandom implements RandomGenerator {
         }
         System.arraycopy(buffer, at, bytes, 0, bytes.length);
         Arrays.fill(buffer, at, at + bytes.length, (byte) 0);
-        // Numbers are read in steps of eight.
-        at = Math.min(buffer.length, (at + bytes.length + 7) & -8);
+        at += bytes.length;
     }
 
     private void refill() {
