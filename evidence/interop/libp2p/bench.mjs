@@ -18,7 +18,7 @@ const { values: args } = parseArgs({
     only: { type: 'string', default: '' }, // parts of measurements' names, with commas between
     json: { type: 'string' }, // a file for the results; '-' is stdout in place of the table
     release: { type: 'string' }, // the folder of another Starling, which takes js-libp2p's place
-    'java-curves': { type: 'boolean', default: false }, // as the library alone has them, where ./starling has BoringSSL's
+    'native-curves': { type: 'boolean', default: false }, // BoringSSL's, as ./starling has them; the library alone has Java's
     'js-only': { type: 'boolean', default: false }
   }
 })
@@ -123,7 +123,7 @@ const LISTEN = { tcp: '/ip4/127.0.0.1/tcp/0', ws: '/ip4/127.0.0.1/tcp/0/ws', qui
 
 /** A client that is connected to a server, both processes of one kind. */
 async function connected (start, security) {
-  const nativeCurves = !args['java-curves']
+  const nativeCurves = args['native-curves']
   const [client, server] = [start('client', {
     security: [security], quiet: true, identify: false, nativeCurves, quic: args.transport === 'quic'
   }), start('server', {
@@ -183,6 +183,7 @@ async function measure (security) {
     }
     results[name] = Object.fromEntries(Object.entries(samples).map(([kind, list]) => [kind, summary(list)]))
     if (samples.starling && samples[OTHER]) results[name].advantage = advantage(samples.starling, samples[OTHER], more)
+    if (!process.stderr.isTTY) console.error(`measured: ${security} ${name}`)
     if (samples.bare) results[name].ofBare = advantage(samples.starling, samples.bare, more)
   }
   await endAll()
@@ -216,7 +217,7 @@ ${REPETITIONS}; median and quartiles. Bulk is perf 1.0.0 over one stream, ${args
 and closed (${HANDSHAKES} a repetition; thirty to warm up, js-libp2p five), Starling's also identified; a stream is opened, echoes 32 bytes and is closed
 (${STREAMS}); ping is 32 bytes there and back over one stream (${PINGS}). CPU time is that of the two processes, from /proc/PID/stat,
 with compilers and collectors. "Bare" is the JDK's cipher over a blocking socket between the two processes of Starling.
-Starling's curves are ${args['java-curves'] ? 'in Java' : "BoringSSL's, as in ./starling"}.${args['warm-ups'] ? ` In this run everything was warmed up ${args['warm-ups']} times.` : ''}`
+Starling's curves are ${args['native-curves'] ? "BoringSSL's, as in ./starling" : 'in Java'}.${args['warm-ups'] ? ` In this run everything was warmed up ${args['warm-ups']} times.` : ''}`
 
 function table (results) {
   const rows = [['', '', OTHER_NAME, 'Starling', 'better by', 'bare cipher', 'of bare']]

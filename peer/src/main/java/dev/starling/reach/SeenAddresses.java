@@ -46,11 +46,11 @@ final class SeenAddresses implements HostProtocol {
         }
         Optional<Endpoint> by = connection.remoteAddress().endpoint();
         Optional<Multiaddr> at = said.message().observedAddress();
-        if (connection.relayed() || by.isEmpty() || at.isEmpty() || !fromListeningPort(connection)) {
+        if (connection.relayed() || by.isEmpty() || at.isEmpty()) {
             return;
         }
         Optional<Multiaddr> address = plain(at.get(), connection);
-        if (address.isPresent() && isPublic(address.get())) {
+        if (address.isPresent() && isPublic(address.get()) && fromListeningPort(connection)) {
             saw(address.get(), connection.remote(), by.get().ip().prefix());
         }
     }

@@ -1,5 +1,6 @@
 package dev.starling.peer.streams;
 
+import java.util.ArrayList;
 import dev.starling.core.Sparse;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +43,13 @@ final class StreamUsers {
     }
 
     List<HostedStream> applications() {
-        return all.values().stream()
-                .filter(HostedStream.class::isInstance)
-                .map(HostedStream.class::cast)
-                .toList();
+        List<HostedStream> streams = new ArrayList<>();
+        for (Object user : all.values()) {
+            if (user instanceof HostedStream stream) {
+                streams.add(stream);
+            }
+        }
+        return streams;
     }
 
     /** What was written and not handed to the muxer, bytes. */
