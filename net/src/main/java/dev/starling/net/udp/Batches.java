@@ -1,5 +1,7 @@
 package dev.starling.net.udp;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.starling.core.Endpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,14 +14,17 @@ import java.util.function.BiConsumer;
 
 /**
  * What a busy socket sends in one round of its loop: datagrams of one length that follow each other to one endpoint take one way through the kernel. On the
- * wire they are what they would have been, each endpoint's in their order. For the loop's thread.
+ * wire they are datagrams as others, each endpoint's in their order, but may lack IPv4's Don't Fragment. For the loop's thread.
  */
 final class Batches {
-    /** What every kernel with the option takes in one call. */
-    private static final int SEGMENTS_MAX = 64;
+    /** What every kernel with the option takes in one call: older ones count the headers among their 64. */
+    private static final int SEGMENTS_MAX = 63;
 
     private static final int BYTES_MAX = 65_000;
     private static final int WAITING_MAX = 256;
+
+    /** After so many datagrams that went singly for a refusal, batches are tried everywhere again: paths change. */
+    static final int REFUSED_FOR = 4096;
 
     final UdpSocket socket;
     private final SegmentOption segments;
@@ -28,7 +33,9 @@ final class Batches {
     private final BiConsumer<Endpoint, byte[]> singly;
     private final ByteBuffer joined = ByteBuffer.allocateDirect(BYTES_MAX);
     private final Map<Endpoint, List<byte[]>> waiting = new LinkedHashMap<>();
+    private final Set<Endpoint> refusing = new HashSet<>();
     private int count;
+    private int sinceRefusal;
 
     /** @param singly sends or drops one datagram, and counts either */
     Batches(
@@ -90,6 +97,14 @@ final class Batches {
 
     /** False where none has left: a path whose packets are shorter refuses a batch, and so do some devices. */
     private boolean sendJoined(Endpoint to, List<byte[]> batch) {
+        if (sinceRefusal >= REFUSED_FOR) {
+            refusing.clear();
+            sinceRefusal = 0;
+        }
+        if (refusing.contains(to)) {
+            sinceRefusal += batch.size();
+            return false;
+        }
         joined.clear();
         for (byte[] data : batch) {
             joined.put(data);
@@ -100,6 +115,9 @@ final class Batches {
                 return false;
             }
         } catch (IOException | UnsupportedAddressTypeException refused) {
+            counts.add(Count.BATCHES_REFUSED, 1);
+            refusing.add(to);
+            sinceRefusal += batch.size();
             return false;
         }
         counts.add(Count.SENT, batch.size());

@@ -8,6 +8,8 @@ enum Count {
     SENT_BYTES("socket.sentBytes"),
     /** Of those that were sent. */
     SENT_IN_BATCHES("socket.sentInBatches"),
+    /** Their datagrams were tried one by one. */
+    BATCHES_REFUSED("socket.batchesRefused"),
     /** The kernel's send buffer was full. */
     SEND_WOULD_BLOCK("socket.drop.sendWouldBlock"),
     /** No route, or an address of a family that the socket does not speak. */

@@ -99,4 +99,14 @@ class BatchesTest {
         table.flush();
         assertThat(counts.get(Count.SEND_UNREACHABLE)).isEqualTo(60);
     }
+
+    @Test
+    void a_way_that_has_refused_a_batch_gets_none_for_a_while() {
+        send(HERE, Batches.REFUSED_FOR);
+        table.flush();
+        assertThat(counts.get(Count.BATCHES_REFUSED)).isEqualTo(1);
+        send(HERE, 200);
+        table.flush();
+        assertThat(counts.get(Count.BATCHES_REFUSED)).isEqualTo(2);
+    }
 }
