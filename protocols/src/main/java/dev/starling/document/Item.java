@@ -265,14 +265,7 @@ final class Item extends Struct {
 
     /** The first item of the type, or of those that a key has had. */
     private @Nullable Item first(Node type) {
-        if (key == null) {
-            return type.first;
-        }
-        Item entry = type.entry(key);
-        while (entry != null && entry.left != null) {
-            entry = entry.left;
-        }
-        return entry;
+        return key == null ? type.first : type.oldest(key);
     }
 
     /**

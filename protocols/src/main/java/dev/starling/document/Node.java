@@ -63,6 +63,9 @@ final class Node implements Parent {
     long length;
 
     private @Nullable Map<String, Item> entries;
+    /** Where the last search for the oldest of a key has ended: when many set one key at once, each of them asks. */
+    private @Nullable Item oldest;
+
     private @Nullable Places places;
     private boolean formatted;
     private @Nullable List<Consumer<? super Change>> observers;
@@ -280,7 +283,19 @@ final class Node implements Parent {
                 }
             }
             entries = null;
+            oldest = null;
         }
+    }
+
+    /** The first of the items that a key has had. */
+    @Nullable
+    Item oldest(String key) {
+        Item item = oldest != null && key.equals(oldest.key) ? oldest : entry(key);
+        while (item != null && item.left != null) {
+            item = item.left;
+        }
+        oldest = item;
+        return item;
     }
 
     void write(StructWriter out) {
