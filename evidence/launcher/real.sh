@@ -133,9 +133,22 @@ loads_little() { # loads_little ARGUMENT…
   check "starling $* loads $others classes that are not recorded (limit 100)" test "$others" -le 100
 }
 
+# The JVM says nothing of a hint for its compiler that names what has been renamed.
+hints_fit() {
+  local hint class method hints
+  hints=$(grep -oE "inline,dev[^']+" "$root/starling") || return 1
+  while IFS= read -r hint; do
+    class=${hint#inline,} method=${hint##*::}
+    class=${class%::*}
+    # shellcheck disable=SC2086 # a hint may name all classes of a package
+    grep -qa "$method" "$root"/*/target/classes/${class//.//}.class || return 1
+  done <<<"$hints"
+}
+
 real_tests() {
   "$root/starling" --version >/dev/null || exit 1 # builds if need be
   recorded_classes
+  check 'hints for the compiler name classes that there are' hints_fit
   processes
   completion
   loads_little --version
