@@ -2,6 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.cache.Lifetime;
 import dev.starling.srp.cache.Origin;
@@ -9,8 +10,10 @@ import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,9 @@ final class PublishHandler {
         void penned(SrpPacket packet, Origin origin);
     }
 
+    /** A state does not say which groups were joined: so long all of it counts as own, for the application to join them again. */
+    private static final long REJOIN_NS = 60_000_000_000L;
+
     private final SrpContext context;
     private final Multicast multicast;
     private final Listener listener;
@@ -46,6 +52,8 @@ final class PublishHandler {
     private Set<Bytes> unread = Set.of();
     /** Those of them whose group has not been joined yet. */
     private final Set<Bytes> owed = new HashSet<>(0);
+
+    private long restoredOwnUntilNs = Env.NEVER;
 
     PublishHandler(SrpContext context, Multicast multicast, Openings openings, Listener listener) {
         this.openings = openings;
@@ -143,6 +151,10 @@ final class PublishHandler {
         context.seenPackets.remember(
                 packet.packetId(),
                 context.now() + GATE_TICKS * context.config.timers().keepalive());
+        if (context.now() >= restoredOwnUntilNs) {
+            restoredOwnUntilNs = Env.NEVER;
+            context.cache.markForeign(kept -> !context.groups.joined(kept));
+        }
         boolean own = from == null || context.groups.joined(packet);
         IpAddress sender =
                 from == null ? null : context.budget.isValidated(from, context.now()) ? from.ip() : STRANGERS;
@@ -185,8 +197,17 @@ final class PublishHandler {
         if (!over.isEmpty()) {
             context.emit(new SrpEvent.Removed(over));
         }
-        // Heads before their fragments; messages keep their order, large or small.
-        ordered.sort(Comparator.comparingInt(packet -> Math.max(0, packet.index())));
+        if (!ordered.isEmpty()) {
+            restoredOwnUntilNs = context.now() + (context.setup.indexed() ? 0 : REJOIN_NS);
+        }
+        // Message by message, each head before its fragments: room is then made at the cost of the oldest alone.
+        Map<Bytes, Integer> places = new HashMap<>();
+        ordered.stream()
+                .filter(packet -> packet.index() <= 0)
+                .forEach(packet -> places.putIfAbsent(packet.packetId(), places.size()));
+        ordered.sort(Comparator.<SrpPacket>comparingInt(
+                        packet -> places.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
+                .thenComparingInt(SrpPacket::index));
         for (SrpPacket packet : ordered) {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
                 continue;

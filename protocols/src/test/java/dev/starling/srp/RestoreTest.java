@@ -3,10 +3,13 @@ package dev.starling.srp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.srp.cache.PacketCache;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Persistence (docs/protocol/srp.md §14): a new machine takes up the packets, the peers and the clock of an old one. */
 class RestoreTest {
@@ -202,5 +205,40 @@ class RestoreTest {
         // The others still know this address and ask whether somebody lives there; they are answered.
         assertThat(next.sent)
                 .noneMatch(send -> send.to().equals(old.main) || send.to().equals(next.main));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_full_cache_of_other_groups_makes_room_at_the_cost_of_its_oldest_message_alone(boolean seed) {
+        lan = Lan.of(1, 0, SrpConfig.DEFAULT);
+        Lan.Node author = lan.node();
+        for (int i = 0; i < 8; i++) {
+            publish(author, String.valueOf(i).repeat(5000));
+        }
+        lan.run(SECOND);
+        List<SrpPacket> kept = stored(author);
+        int full = kept.stream()
+                .mapToInt(packet -> Math.max(PacketCache.CHARGE_MIN, SrpCodec.encodedBytes(packet)))
+                .sum();
+        SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(full));
+        Lan.Node back = seed ? lan.seedNode(small) : lan.node(small);
+        back.command(new SrpCommand.Restore(new SrpState(List.of(), kept, 0)));
+        lan.nodes.subList(0, 2).forEach(each -> back.command(new SrpCommand.AddBootstrap(each.main)));
+        lan.run(5 * SECOND);
+        Puppet sender = new Puppet(lan, 1).meet(back);
+        if (!seed) {
+            sender.say(back, Puppet.opaque("while the group may be joined again"));
+            lan.run(60 * SECOND);
+            assertThat(back.count("rejected.cache-quota")).isEqualTo(1);
+        }
+        for (int i = 0; i < 3; i++) {
+            sender.say(back, Puppet.opaque("new " + i));
+        }
+        lan.run(SECOND);
+        assertThat(stored(back)).hasSize(3);
+        assertThat(back.all(SrpEvent.Removed.class))
+                .flatMap(SrpEvent.Removed::packetIds)
+                .isNotEmpty()
+                .isSubsetOf(author.all(SrpEvent.Published.class).getFirst().packetIds());
     }
 }

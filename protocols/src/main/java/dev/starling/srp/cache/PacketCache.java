@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -299,15 +300,25 @@ public final class PacketCache<P> {
         reclassify(clusterId, subclusterId, false);
     }
 
-    /** Rare, so everything is put into the lists anew, in the order of insertion. */
+    /** These packets are as foreign as any from now on, but for what this peer has published lately. */
+    public void markForeign(Predicate<P> which) {
+        reclassify(entry -> !entry.published && which.test(entry.packet), false);
+    }
+
     private void reclassify(Bytes clusterId, Bytes subclusterId, boolean toOwn) {
+        reclassify(
+                entry -> fields.clusterId(entry.packet).equals(clusterId)
+                        && fields.subclusterId(entry.packet).equals(subclusterId),
+                toOwn);
+    }
+
+    /** Rare, so everything is put into the lists anew, in the order of insertion. */
+    private void reclassify(Predicate<CacheEntry<P>> which, boolean toOwn) {
         own.clear();
         published.clear();
         foreign.clear();
         for (CacheEntry<P> entry : byId.values()) {
-            if (entry.own != toOwn
-                    && fields.clusterId(entry.packet).equals(clusterId)
-                    && fields.subclusterId(entry.packet).equals(subclusterId)) {
+            if (entry.own != toOwn && which.test(entry)) {
                 long before = fullNs(fields.ttlMs(entry.packet), entry.own);
                 double part = (double) (entry.expiresNs() - entry.insertedNs) / before;
                 entry.own = toOwn;
