@@ -11,7 +11,8 @@ import java.util.function.Function;
 
 /**
  * A group of the Stream Relay Protocol, joined by one peer. Handlers run one message at a time, each subscription with a
- * bounded queue of its own, and may block through this package's types.
+ * bounded queue of its own, and may block through this package's types. Subscribe right after joining: what comes before the first
+ * subscription waits for a second only.
  */
 public interface Cluster {
     /** The ids and keys. */
@@ -74,6 +75,7 @@ public interface Cluster {
 
     /**
      * The keys of the next group, whenever the member with this Ed25519 key tells them to this peer; others' word is not taken.
+     * The last that came before this call are told, too.
      *
      * @throws IllegalArgumentException when this group is not strict
      */
@@ -82,7 +84,8 @@ public interface Cluster {
     }
 
     /**
-     * Sends to one known peer, directly or by its proxy; unreliable.
+     * Sends to one known peer, directly or by its proxy; unreliable. Nothing is sent again, and one lost packet of a kilobyte loses the
+     * whole message: publish what is large.
      *
      * @param peerId 32 bytes
      * @return resolves to true when the packets have left, which takes as long as the path does; to false when the peer is not known or goes

@@ -142,4 +142,28 @@ class OrderAndRotationTest {
         assertThat(read).containsExactly("orphan", "next");
         assertThat(ordered.dropped()).isZero();
     }
+
+    @Test
+    void what_is_cached_reaches_a_subscription_that_is_a_moment_behind_its_join() {
+        ClusterKeys other = ClusterKeys.derive("club", "another secret");
+        ann.cluster(other).publish("cached");
+        world.run(MOMENT);
+        Cluster joined = bob.cluster(other);
+        world.run(Duration.ofMillis(100));
+        joined.subscribe(message -> read.add(message.text()));
+        joined.subscribeInOrder(MOMENT, message -> read.add(message.text() + ", in order"));
+        world.run(MOMENT);
+        assertThat(read).containsExactlyInAnyOrder("cached", "cached, in order");
+    }
+
+    @Test
+    void a_rotation_waits_for_who_asks_for_it_later() {
+        ClusterKeys next = ClusterKeys.derive("club", "next").strict();
+        ann.cluster(KEYS).rotate(next, List.of(bob.identity().publicKey()));
+        world.run(MOMENT);
+        List<ClusterKeys> told = new ArrayList<>();
+        bob.cluster(KEYS).onRotation(ann.identity().publicKey(), told::add);
+        world.run(MOMENT);
+        assertThat(told).containsExactly(next);
+    }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One group that a peer has joined. */
 final class JoinedCluster implements Cluster {
@@ -44,12 +45,15 @@ final class JoinedCluster implements Cluster {
     private final List<Ordered> ordered = new CopyOnWriteArrayList<>();
     /** Held so that a new subscription gets each unread message once: as one that waits, or as one that comes. */
     private final Object delivering = new Object();
+
+    private final Early early;
     /** Guards itself. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
     JoinedCluster(SrpHost peer, ClusterKeys keys) {
         this.peer = peer;
         this.keys = keys;
+        early = new Early(peer.driver(), name("early messages"));
     }
 
     @Override
@@ -103,17 +107,20 @@ final class JoinedCluster implements Cluster {
                 },
                 messages::remove);
         synchronized (delivering) {
-            leftUnread(wanted).forEach(mailbox::keep);
+            before(wanted).forEach(mailbox::keep);
             messages.add(mailbox);
         }
         return mailbox;
     }
 
-    private List<Message> leftUnread(Predicate<Message> wanted) {
-        return peer.unread()
+    /** What a new subscription begins with. */
+    private List<Message> before(Predicate<Message> wanted) {
+        List<Message> left = peer.unread()
                 .waiting(message -> message.clusterId().equals(keys.clusterId())
-                        && message.subclusterId().equals(keys.subclusterId())
-                        && wanted.test(message));
+                        && message.subclusterId().equals(keys.subclusterId()));
+        return Stream.concat(left.stream(), early.subscribed().stream())
+                .filter(wanted)
+                .toList();
     }
 
     private boolean isRotation(Message message) {
@@ -137,7 +144,7 @@ final class JoinedCluster implements Cluster {
                 },
                 ordered::remove);
         synchronized (delivering) {
-            leftUnread(message -> true).forEach(subscription::keep);
+            before(message -> true).forEach(subscription::keep);
             ordered.add(subscription);
         }
         peer.withMachine(machine -> subscription.past(machine.past()));
@@ -286,6 +293,11 @@ final class JoinedCluster implements Cluster {
                 messages.forEach(mailbox -> mailbox.keep(message));
                 ordered.forEach(subscription -> subscription.keep(message));
             } else {
+                if (isRotation(message)) {
+                    early.rotated(message);
+                } else {
+                    early.came(message);
+                }
                 messages.forEach(mailbox -> mailbox.put(message));
                 ordered.forEach(subscription -> subscription.put(message));
             }
@@ -321,6 +333,7 @@ final class JoinedCluster implements Cluster {
     }
 
     void closeHandlers() {
+        early.close();
         messages.forEach(Mailbox::close);
         streams.forEach(Mailbox::close);
         questions.forEach(Mailbox::close);

@@ -1,7 +1,7 @@
 package dev.starling.peer.streams;
 
-import java.util.ArrayList;
 import dev.starling.core.Sparse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
