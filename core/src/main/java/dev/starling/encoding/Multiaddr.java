@@ -81,15 +81,17 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         }
         require(!components.isEmpty(), "a multiaddr has at least one component");
         if (components.size() > COMPONENTS_MAX) {
-throw new IllegalArgumentException("a multiaddr has at most " + COMPONENTS_MAX + " components, not " + components.size());
-}
+            throw new IllegalArgumentException(
+                    "a multiaddr has at most " + COMPONENTS_MAX + " components, not " + components.size());
+        }
         if (length > BYTES_MAX) {
-throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + length);
-}
+            throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + length);
+        }
         for (Component component : components.subList(0, components.size() - 1)) {
             if (component.protocol.value == MultiaddrValue.PATH) {
-throw new IllegalArgumentException("nothing can follow " + component.protocol + ", whose path reaches to the end of the text");
-}
+                throw new IllegalArgumentException(
+                        "nothing can follow " + component.protocol + ", whose path reaches to the end of the text");
+            }
         }
         this.components = List.copyOf(components);
         this.bytes = encode(components, length);
@@ -117,8 +119,9 @@ throw new IllegalArgumentException("nothing can follow " + component.protocol + 
      */
     public static Multiaddr of(Bytes binary) {
         if (binary.length() > BYTES_MAX) {
-throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + binary.length());
-}
+            throw new IllegalArgumentException(
+                    "a multiaddr has at most " + BYTES_MAX + " bytes, not " + binary.length());
+        }
         byte[] in = binary.shared();
         List<Component> components = new ArrayList<>();
         int at = 0;
@@ -172,8 +175,9 @@ throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " by
     public static Multiaddr parse(String text) {
         try {
             if (text.length() > TEXT_CHARS_MAX) {
-throw new IllegalArgumentException("it has " + text.length() + " characters, more than " + TEXT_CHARS_MAX);
-}
+                throw new IllegalArgumentException(
+                        "it has " + text.length() + " characters, more than " + TEXT_CHARS_MAX);
+            }
             require(text.startsWith("/"), "it does not begin with a slash");
             return new Multiaddr(components(text));
         } catch (IllegalArgumentException e) {
@@ -297,8 +301,8 @@ throw new IllegalArgumentException("it has " + text.length() + " characters, mor
         Optional<PeerId> present = peerId();
         if (present.isPresent()) {
             if (!present.get().equals(id)) {
-throw new IllegalArgumentException(this + " leads to another peer than " + id);
-}
+                throw new IllegalArgumentException(this + " leads to another peer than " + id);
+            }
             return this;
         }
         return encapsulate(new Multiaddr(List.of(new Component(MultiaddrProtocol.P2P, id.bytes()))));

@@ -1,11 +1,11 @@
 package dev.starling.identity;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.encoding.Varint;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something a peer has signed (libp2p specs, RFC 0002): the protobuf message {@code {1: key, 2: payload type, 3: payload,
@@ -66,7 +66,8 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
     /** Whether the signature holds for this domain. */
     public boolean verify(String domain) {
         byte[] signed = signed(domain, payloadType, payload);
-        Bytes claim = Bytes.wrap(Hashes.sha256(prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
+        Bytes claim = Bytes.wrap(Hashes.sha256(
+                prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
         int place = Math.floorMod(claim.hashCode(), HELD.length());
         if (claim.equals(HELD.get(place))) {
             return true;

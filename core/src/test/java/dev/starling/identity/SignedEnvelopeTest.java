@@ -1,10 +1,10 @@
 package dev.starling.identity;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.starling.core.Bytes;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SignedEnvelopeTest {
@@ -58,7 +58,8 @@ class SignedEnvelopeTest {
 
     @Test
     void one_that_has_held_vouches_for_no_other() {
-        PublicKey stranger = PublicKey.ed25519(Identity.ofSeed(Bytes.wrap(new byte[32])).publicKey());
+        PublicKey stranger =
+                PublicKey.ed25519(Identity.ofSeed(Bytes.wrap(new byte[32])).publicKey());
         SignedEnvelope other = SignedEnvelope.seal(IDENTITY, "purpose", TYPE, Bytes.utf8("something else"));
         List<SignedEnvelope> forged = List.of(
                 new SignedEnvelope(stranger, TYPE, envelope.payload(), envelope.signature()),

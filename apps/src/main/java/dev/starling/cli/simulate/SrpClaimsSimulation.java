@@ -42,7 +42,7 @@ final class SrpClaimsSimulation extends Simulation {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "Numbers of peers for spread and churn besides --peers; 10000 needs 3 GB of heap. Default: 1024.")
+                    "Numbers of peers, from 8, for spread and churn besides --peers; 10000 needs 3 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(
@@ -79,7 +79,7 @@ final class SrpClaimsSimulation extends Simulation {
         FigureTable table = new FigureTable(console, progress);
         Findings findings = Claims.run(plan, progress, table);
         try {
-            Files.writeString(report, findings.html());
+            Files.writeString(report, findings.html(plan));
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + report + ": " + e.getMessage());
         }

@@ -16,7 +16,8 @@ class BufferedSecureRandomTest {
         for (int length = 9; length < 1100; length++) {
             assertThat(seen.add(random.nextLong())).isTrue();
             assertThat(seen.add(another.nextLong())).isTrue();
-            assertThat(seen.add((long) random.nextInt() << 32 ^ random.nextInt())).isTrue();
+            assertThat(seen.add((long) random.nextInt() << 32 ^ random.nextInt()))
+                    .isTrue();
             byte[] bytes = new byte[length];
             random.nextBytes(bytes);
             assertThat(seen.add(Bytes.of(bytes, 0, 9))).isTrue();

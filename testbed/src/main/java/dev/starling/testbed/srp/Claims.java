@@ -9,11 +9,13 @@ import static dev.starling.testbed.srp.Figure.OURS;
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -65,6 +67,18 @@ public final class Claims {
                         throw new IllegalArgumentException(
                                 "--peers and --sizes take " + PEERS_MIN + " to " + PEERS_MAX + ", not " + size);
                     });
+        }
+
+        /** As the command takes it. */
+        String options() {
+            return "--only "
+                    + parts.stream()
+                            .sorted()
+                            .map(part -> part.name().toLowerCase(Locale.ROOT))
+                            .collect(Collectors.joining(","))
+                    + " --peers " + peers + " --sizes "
+                    + sizes().stream().map(String::valueOf).collect(Collectors.joining(","))
+                    + " --runs " + runs + " --seed " + firstSeed;
         }
 
         private List<Integer> sizes() {
@@ -181,14 +195,7 @@ public final class Claims {
                     atMost(1),
                     runs);
             double extra = mean(all, Spread.Calm::extraDatagrams);
-            tell(
-                    "extra-" + size,
-                    at + "datagrams a peer and message beyond 1 and idle",
-                    OURS,
-                    extra,
-                    "",
-                    atMost(3),
-                    runs);
+            tell("extra-" + size, at + "datagrams a peer and message, over a tree's", OURS, extra, "", atMost(3), runs);
             tell("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
             tell(
                     "idle-bytes-" + size,

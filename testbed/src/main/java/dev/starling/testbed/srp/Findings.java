@@ -15,11 +15,14 @@ public record Findings(List<Figure> figures, List<Plot> plots) {
             </style></head><body><h1>The Stream Relay Protocol: what holds</h1>
             <p>Printed by <code>starling simulate srp-claims</code>, which runs the machines that ship in virtual time: two seeds, 30 % of the peers behind
             symmetric NATs, half of them subscribers, 20 to 120 ms one way, 1 % loss.</p>
-            <p>In the long absence a peer publishes with 36 h to live and leaves for good, and a day later a reader comes for the first time. Everybody
-            else is there for eight hours, a third never come back, and the seeds keep nothing. There all peers have public addresses, and heartbeats
-            are forty times as rare as they are.</p>
-            <table><tr><th>claim<th>source<th class=n>measured<th class=n>aim<th class=n>seeds<th>verdict</tr>
             """;
+    private static final String ABSENCE = """
+            <p>In the long absence a peer publishes with 36 h to live and leaves for good, and a day later a reader comes for the first time. Everybody
+            else is there for eight hours, a third never come back, and the seeds keep nothing. There all peers have public addresses, and send one
+            heartbeat where real ones send forty.</p>
+            """;
+    private static final String COLUMNS =
+            "<table><tr><th>claim<th>source<th class=n>measured<th class=n>aim<th class=n>runs<th>verdict</tr>\n";
 
     /** Whether every aim is met. */
     public boolean hold() {
@@ -27,10 +30,14 @@ public record Findings(List<Figure> figures, List<Plot> plots) {
     }
 
     /** One page that needs nothing else. */
-    public String html() {
+    public String html(Claims.Plan plan) {
         StringBuilder page = new StringBuilder(HEAD);
+        page.append("<p>The runs of a claim are seeded by the numbers from " + plan.firstSeed()
+                + " on. To repeat them: <code>starling simulate srp-claims " + plan.options() + "</code></p>\n");
+        page.append(plan.parts().contains(Claims.Part.ABSENCE) ? ABSENCE : "").append(COLUMNS);
         for (Figure figure : figures) {
-            page.append("<tr><td>" + figure.what() + "<td>" + figure.source() + "<td class=n>" + figure.measured()
+            page.append("<tr><td>" + figure.what() + "<td>" + figure.source().replace(" %", "&nbsp;%") + "<td class=n>"
+                    + figure.measured()
                     + "<td class=n>" + figure.aim() + "<td class=n>" + figure.runs() + "<td class="
                     + (figure.holds() ? "holds>" : "not>") + figure.verdict() + "</tr>\n");
         }

@@ -14,10 +14,12 @@ class ClaimsTest {
     @Test
     void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
         List<Figure> told = new ArrayList<>();
-        Findings findings =
-                Claims.run(new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 1, 1), Progress.NONE, told::add);
+        Claims.Plan plan = new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 1, 1);
+        Findings findings = Claims.run(plan, Progress.NONE, told::add);
         assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
-        assertThat(findings.html()).contains("<svg", "128 peers").doesNotContain("http", "src=", "DOES NOT HOLD");
+        assertThat(findings.html(plan))
+                .contains("<svg", "128 peers", "--only spread --peers 128 --sizes 128 --runs 1 --seed 1")
+                .doesNotContain("absence", "http", "src=", "DOES NOT HOLD");
     }
 
     @Test
