@@ -140,7 +140,7 @@ final class Reconciliations {
         if (!mayWork(peer, end)) {
             return;
         }
-        long[] symbols = new Sketch(context.cache.ids(), salt).symbols(end);
+        long[] symbols = context.cache.sketch(salt).symbols(end);
         for (int at = from; at < end; at += Note.SYMBOLS_MAX) {
             List<Long> some = Arrays.stream(symbols, at, Math.min(end, at + Note.SYMBOLS_MAX))
                     .boxed()
@@ -215,8 +215,7 @@ final class Reconciliations {
         if (!peer.direct() || !mayDecode(peer, count)) {
             return;
         }
-        Sketch.Difference difference =
-                new Sketch(context.cache.ids(), incoming.salt).against(incoming.symbols, incoming.known);
+        Sketch.Difference difference = context.cache.sketch(incoming.salt).against(incoming.symbols, incoming.known);
         if (difference != null) {
             settle(peer, incoming.salt, difference);
             return;
@@ -246,7 +245,7 @@ final class Reconciliations {
 
     void onWant(KnownPeer peer, Note.Want want) {
         if (mayWork(peer, 0)) {
-            handovers.plan(peer, new Sketch(context.cache.ids(), want.salt()).named(want.names()));
+            handovers.plan(peer, context.cache.sketch(want.salt()).named(want.names()));
         }
     }
 

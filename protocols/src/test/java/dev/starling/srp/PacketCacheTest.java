@@ -10,8 +10,10 @@ import dev.starling.srp.cache.Followers;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.PacketCache.Outcome;
 import dev.starling.srp.cache.PacketCache.Refusal;
+import dev.starling.srp.sketch.Sketch;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -243,5 +245,21 @@ final class PacketCacheTest {
             large.remove(id("junk" + i));
         }
         assertThat(large.fragments(head, 8)).isEmpty();
+    }
+
+    @Test
+    void its_sketch_is_that_of_its_ids_whatever_has_come_and_gone() {
+        SplittableRandom random = new SplittableRandom(1);
+        BitSet all = new BitSet();
+        all.set(0, 200);
+        for (int step = 0; step < 3000; step++) {
+            insertOwn("packet " + random.nextInt(60));
+            cache.remove(id("packet " + random.nextInt(60)));
+            if (random.nextInt(20) == 0) {
+                assertThat(cache.sketch(step).against(new Sketch(List.of(), step).symbols(200), all))
+                        .isEqualTo(new Sketch.Difference(List.copyOf(cache.ids()), List.of()));
+                assertThat(cache.sketch(step).symbols(20)).isEqualTo(new Sketch(cache.ids(), step).symbols(20));
+            }
+        }
     }
 }

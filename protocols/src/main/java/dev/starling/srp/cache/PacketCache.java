@@ -2,6 +2,8 @@ package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
+import dev.starling.srp.sketch.IdRow;
+import dev.starling.srp.sketch.Sketch;
 import dev.starling.srp.sketch.Tally;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.srp.summary.SummaryTrie;
@@ -93,6 +95,7 @@ public final class PacketCache<P> {
     private final ExpiryHeap<CacheEntry<P>> expiry = new ExpiryHeap<>();
     private final SummaryTrie ids = new SummaryTrie();
     private final Tally tally = new Tally();
+    private final IdRow row = new IdRow();
     private final Followers<P> followers;
     private long bytes;
     private long inserted;
@@ -189,6 +192,7 @@ public final class PacketCache<P> {
         expiry.add(entry);
         ids.add(fields.packetId(entry.packet));
         tally.add(fields.packetId(entry.packet));
+        row.add(fields.packetId(entry.packet), entry.order());
         followers.add(entry);
         bytes += entry.size;
     }
@@ -215,6 +219,7 @@ public final class PacketCache<P> {
         expiry.remove(entry);
         ids.remove(fields.packetId(entry.packet));
         tally.remove(fields.packetId(entry.packet));
+        row.remove(entry.order());
         followers.remove(entry);
         bytes -= entry.size;
     }
@@ -377,6 +382,11 @@ public final class PacketCache<P> {
             }
         });
         return found;
+    }
+
+    /** What tells which ids differ from those of another cache; holds until this one changes. */
+    public Sketch sketch(long salt) {
+        return new Sketch(row, salt);
     }
 
     /** What tells how many ids differ from those of another cache. */

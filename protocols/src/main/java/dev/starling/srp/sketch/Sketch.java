@@ -1,7 +1,6 @@
 package dev.starling.srp.sketch;
 
 import dev.starling.core.Bytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,6 +25,7 @@ public final class Sketch {
     public static final int NAME_BYTES = 5;
 
     private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * NAME_BYTES;
+    private static final int SIEVE_HOLES = 1 << 12;
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
     /**
@@ -36,16 +36,20 @@ public final class Sketch {
      */
     public record Difference(List<Bytes> ours, List<Long> theirs) {}
 
-    private final Bytes[] ids;
+    private final IdRow ids;
     private final long[] names;
 
     /** @param all ids of at least 16 bytes */
     public Sketch(Collection<Bytes> all, long salt) {
-        ids = all.toArray(Bytes[]::new);
-        names = new long[ids.length];
-        for (int i = 0; i < ids.length; i++) {
-            ByteBuffer id = ByteBuffer.wrap(ids[i].shared());
-            names[i] = mix(mix(id.getLong() ^ salt) ^ id.getLong()) >>> CHECK_BITS;
+        this(IdRow.of(all), salt);
+    }
+
+    /** Holds until the row changes. */
+    public Sketch(IdRow ids, long salt) {
+        this.ids = ids;
+        names = new long[ids.closeUp()];
+        for (int i = 0; i < names.length; i++) {
+            names[i] = mix(mix(ids.firstHalf(i) ^ salt) ^ ids.secondHalf(i)) >>> CHECK_BITS;
         }
     }
 
@@ -116,9 +120,10 @@ public final class Sketch {
             return null;
         }
         List<Bytes> ours = new ArrayList<>();
+        BitSet sieve = sieve(found);
         for (int i = 0; i < names.length && !found.isEmpty(); i++) {
-            if (found.remove(names[i])) {
-                ours.add(ids[i]);
+            if (sieve.get(hole(names[i])) && found.remove(names[i])) {
+                ours.add(ids.id(i));
             }
         }
         return new Difference(ours, List.copyOf(found));
@@ -127,12 +132,24 @@ public final class Sketch {
     /** The ids that have these names. */
     public List<Bytes> named(Collection<Long> wanted) {
         Set<Long> set = new HashSet<>(wanted);
+        BitSet sieve = sieve(set);
         List<Bytes> found = new ArrayList<>();
         for (int i = 0; i < names.length; i++) {
-            if (set.contains(names[i])) {
-                found.add(ids[i]);
+            if (sieve.get(hole(names[i])) && set.contains(names[i])) {
+                found.add(ids.id(i));
             }
         }
         return found;
+    }
+
+    /** Few names of a cache are wanted: this spares most others the look into a set. */
+    private static BitSet sieve(Set<Long> wanted) {
+        BitSet sieve = new BitSet(SIEVE_HOLES);
+        wanted.forEach(name -> sieve.set(hole(name)));
+        return sieve;
+    }
+
+    private static int hole(long name) {
+        return (int) name & (SIEVE_HOLES - 1);
     }
 }
