@@ -153,7 +153,9 @@ final class PublishHandler {
                 context.now() + GATE_TICKS * context.config.timers().keepalive());
         if (context.now() >= restoredOwnUntilNs) {
             restoredOwnUntilNs = Env.NEVER;
-            context.cache.markForeign(kept -> !context.groups.joined(kept));
+            // Among them may be own and unread messages of a group that a later life joins.
+            long spared = context.setup.indexed() ? 0 : context.config.limits().cacheBytes() / 2;
+            context.cache.markForeign(kept -> !context.groups.joined(kept), spared);
         }
         boolean own = from == null || context.groups.joined(packet);
         IpAddress sender =

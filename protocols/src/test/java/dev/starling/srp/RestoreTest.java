@@ -241,4 +241,23 @@ class RestoreTest {
                 .isNotEmpty()
                 .isSubsetOf(author.all(SrpEvent.Published.class).getFirst().packetIds());
     }
+
+    @Test
+    void strangers_do_not_displace_a_few_messages_of_a_group_that_this_life_does_not_join() {
+        Lan.Node back =
+                lan.node(SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(20_000)));
+        List<SrpPacket> kept = stored(old);
+        back.command(new SrpCommand.Restore(state(kept)));
+        lan.run(70 * SECOND);
+        Puppet sender = new Puppet(lan, 1).meet(back);
+        for (int i = 0; i < 60; i++) {
+            sender.say(back, Puppet.opaque("new " + i));
+        }
+        lan.run(SECOND);
+        assertThat(back.all(SrpEvent.Removed.class))
+                .flatMap(SrpEvent.Removed::packetIds)
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(
+                        kept.stream().map(SrpPacket::packetId).toList());
+    }
 }

@@ -305,9 +305,21 @@ public final class PacketCache<P> {
         reclassify(clusterId, subclusterId, false);
     }
 
-    /** These packets are as foreign as any from now on, but for what this peer has published lately. */
-    public void markForeign(Predicate<P> which) {
-        reclassify(entry -> !entry.published && which.test(entry.packet), false);
+    /**
+     * These packets are as foreign as any from now on, but for what this peer has published lately.
+     *
+     * @param sparedBytes so much of the youngest stays as it is
+     */
+    public void markForeign(Predicate<P> which, long sparedBytes) {
+        Predicate<CacheEntry<P>> meant = entry -> entry.own && !entry.published && which.test(entry.packet);
+        long younger = 0;
+        for (CacheEntry<P> last : byId.values().stream().filter(meant).toList().reversed()) {
+            younger += last.charge;
+            if (younger > sparedBytes) {
+                reclassify(meant.and(entry -> entry.order() <= last.order()), false);
+                return;
+            }
+        }
     }
 
     private void reclassify(Bytes clusterId, Bytes subclusterId, boolean toOwn) {
