@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 /**
  * A group of the Stream Relay Protocol, joined by one peer. Handlers run one message at a time, each subscription with a
- * bounded queue of its own, and may block through this package's types. Subscribe right after joining: what comes before the first
- * subscription waits for a second only.
+ * bounded queue of its own, and may block through this package's types. Subscribe right after joining: only in the first second
+ * does a message that no handler has had wait for one.
  */
 public interface Cluster {
     /** The ids and keys. */
@@ -75,7 +75,7 @@ public interface Cluster {
 
     /**
      * The keys of the next group, whenever the member with this Ed25519 key tells them to this peer; others' word is not taken.
-     * The last that came before this call are told, too.
+     * Also those from before this call that no handler has had, of the last sixteen.
      *
      * @throws IllegalArgumentException when this group is not strict
      */

@@ -149,9 +149,12 @@ class OrderAndRotationTest {
         ann.cluster(other).publish("cached");
         world.run(MOMENT);
         Cluster joined = bob.cluster(other);
+        joined.subscribe("another event", message -> read.add("wrong"));
         world.run(Duration.ofMillis(100));
         joined.subscribe(message -> read.add(message.text()));
         joined.subscribeInOrder(MOMENT, message -> read.add(message.text() + ", in order"));
+        world.run(Duration.ofMillis(100));
+        joined.subscribe(message -> read.add("again"));
         world.run(MOMENT);
         assertThat(read).containsExactlyInAnyOrder("cached", "cached, in order");
     }
@@ -160,10 +163,13 @@ class OrderAndRotationTest {
     void a_rotation_waits_for_who_asks_for_it_later() {
         ClusterKeys next = ClusterKeys.derive("club", "next").strict();
         ann.cluster(KEYS).rotate(next, List.of(bob.identity().publicKey()));
+        ann.cluster(KEYS).rotate(next, List.of(seed.identity().publicKey()));
         world.run(MOMENT);
         List<ClusterKeys> told = new ArrayList<>();
-        bob.cluster(KEYS).onRotation(ann.identity().publicKey(), told::add);
-        world.run(MOMENT);
+        for (Peer owner : List.of(seed, ann, ann)) {
+            bob.cluster(KEYS).onRotation(owner.identity().publicKey(), told::add);
+            world.run(MOMENT);
+        }
         assertThat(told).containsExactly(next);
     }
 }

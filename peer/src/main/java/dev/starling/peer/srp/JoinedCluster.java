@@ -96,7 +96,7 @@ final class JoinedCluster implements Cluster {
     }
 
     private Subscription subscribe(Predicate<Message> wanted, Consumer<Message> handler) {
-        Consumer<Message> reading = peer.unread().reading(handler);
+        Consumer<Message> reading = reading(handler);
         Mailbox<Message> mailbox = new Mailbox<>(
                 peer.driver(),
                 name("messages"),
@@ -113,12 +113,19 @@ final class JoinedCluster implements Cluster {
         return mailbox;
     }
 
+    private Consumer<Message> reading(Consumer<Message> handler) {
+        return peer.unread().reading(message -> {
+            early.taken(message);
+            handler.accept(message);
+        });
+    }
+
     /** What a new subscription begins with. */
     private List<Message> before(Predicate<Message> wanted) {
         List<Message> left = peer.unread()
                 .waiting(message -> message.clusterId().equals(keys.clusterId())
                         && message.subclusterId().equals(keys.subclusterId()));
-        return Stream.concat(left.stream(), early.subscribed().stream())
+        return Stream.concat(left.stream(), early.waiting().stream())
                 .filter(wanted)
                 .toList();
     }
@@ -132,7 +139,7 @@ final class JoinedCluster implements Cluster {
         if (patience.compareTo(PATIENCE_MIN) < 0) {
             throw new IllegalArgumentException("the patience is at least 10 ms, not " + patience.toMillis() + " ms");
         }
-        Consumer<Message> reading = peer.unread().reading(handler);
+        Consumer<Message> reading = reading(handler);
         Ordered subscription = new Ordered(
                 peer.driver(),
                 name("messages in order"),
@@ -203,11 +210,9 @@ final class JoinedCluster implements Cluster {
     public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
         requireStrict(keys);
         Rotation.boxKey(owner);
-        return subscribe(Rotation.EVENT, message -> {
-            if (message.signer().equals(owner)) {
-                Rotation.read(message.payload(), peer.identity()).ifPresent(handler);
-            }
-        });
+        return subscribe(
+                message -> isRotation(message) && message.signer().equals(owner),
+                message -> Rotation.read(message.payload(), peer.identity()).ifPresent(handler));
     }
 
     private static void requireStrict(ClusterKeys keys) {
@@ -293,7 +298,8 @@ final class JoinedCluster implements Cluster {
                 messages.forEach(mailbox -> mailbox.keep(message));
                 ordered.forEach(subscription -> subscription.keep(message));
             } else {
-                if (isRotation(message)) {
+                if (isRotation(message)
+                        && Rotation.read(message.payload(), peer.identity()).isPresent()) {
                     early.rotated(message);
                 } else {
                     early.came(message);

@@ -21,6 +21,9 @@ final class Rotation {
 
     private static final int ENTRY_BYTES = HINT_BYTES + SealedBox.OVERHEAD + KEY_BYTES;
 
+    /** A member could name the reader in every entry, and each takes an agreement. */
+    private static final int TRIES_MAX = 4;
+
     private Rotation() {}
 
     static byte[] write(ClusterKeys next, Collection<Bytes> members) {
@@ -54,8 +57,10 @@ final class Rotation {
     static Optional<ClusterKeys> read(Bytes message, Identity reader) {
         Bytes hint = reader.publicKey().slice(0, HINT_BYTES);
         byte[] secret = X25519.fromEd25519Seed(reader.seed().shared());
-        for (int at = KEY_BYTES; at + ENTRY_BYTES <= message.length(); at += ENTRY_BYTES) {
+        int tries = 0;
+        for (int at = KEY_BYTES; at + ENTRY_BYTES <= message.length() && tries < TRIES_MAX; at += ENTRY_BYTES) {
             if (message.slice(at, at + HINT_BYTES).equals(hint)) {
+                tries++;
                 byte[] box = message.slice(at + HINT_BYTES, at + ENTRY_BYTES).shared();
                 byte[] key = SealedBox.open(box, X25519.publicKey(secret), secret);
                 if (key != null) {
