@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.encoding.Varint;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +26,9 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
 
     /**
      * Hashes of what has held lately, in no order. A peer's record comes again and again: by identify, from topics and
-     * rendezvous points, and to the application. No answer depends on what is here.
+     * rendezvous points, and to the application. No answer depends on what is here, and {@link Bytes} never change: threads need not agree on it.
      */
-    private static final AtomicReferenceArray<@Nullable Bytes> HELD = new AtomicReferenceArray<>(1024);
+    private static final @Nullable Bytes[] HELD = new Bytes[1024];
 
     /** Signs a payload. */
     public static SignedEnvelope seal(Identity identity, String domain, Bytes payloadType, Bytes payload) {
@@ -68,13 +67,13 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
         byte[] signed = signed(domain, payloadType, payload);
         Bytes claim = Bytes.wrap(Hashes.sha256(
                 prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
-        int place = Math.floorMod(claim.hashCode(), HELD.length());
-        if (claim.equals(HELD.get(place))) {
+        int place = Math.floorMod(claim.hashCode(), HELD.length);
+        if (claim.equals(HELD[place])) {
             return true;
         }
         boolean holds = key.verify(signed, signature.shared());
         if (holds) {
-            HELD.set(place, claim);
+            HELD[place] = claim;
         }
         return holds;
     }
