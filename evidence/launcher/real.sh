@@ -140,8 +140,8 @@ hints_fit() {
   while IFS= read -r hint; do
     class=${hint#inline,} method=${hint##*::}
     class=${class%::*}
-    # shellcheck disable=SC2086 # a hint may name all classes of a package
-    grep -qa "$method" "$root"/*/target/classes/${class//.//}.class || return 1
+    # As for the JVM, a star reaches into the packages below.
+    [[ -n $(find "$root"/*/target/classes -path "*/${class//.//}.class" -exec grep -la "$method" {} +) ]] || return 1
   done <<<"$hints"
 }
 
