@@ -354,6 +354,27 @@ await check('an embedded cursor is where its pointer is, on short pages and long
   }
 })
 
+await check('a cursor far outside the window takes hardly a frame, and is in its place for who scrolls there', async () => {
+  const blog = await site({})
+  const [first] = await peers(1, 'blog', '--origin', blog.origin)
+  blog.files['/'] = ['text/html', `<!doctype html><div style="height:6000px"></div><script type="module" src="${first.origin}/-/cursors.js?room=far"></script>`]
+  const ann = await page(blog.origin), ben = await page(blog.origin)
+  await allSee([ann, ben], 2)
+  await ann.evaluate(() => scrollTo(0, 3000))
+  await ben.evaluate(() => {
+    const ask = requestAnimationFrame
+    Object.assign(window, { asked: 0, beganMs: performance.now(), requestAnimationFrame: draw => (asked++, ask(draw)) })
+  })
+  for (let x = 10; x <= 400; x += 10) await Promise.all([ann.mouse.move(x, 300), sleep(50)])
+  const [frames, seconds] = await ben.evaluate(() => [asked, (performance.now() - beganMs) / 1000])
+  if (frames > 5 + 3 * seconds) throw new Error(`${frames} frames in ${seconds} s`)
+  await ben.evaluate(() => scrollTo(0, 3000))
+  await until('it is there', async () => {
+    const { x, y } = await ben.locator('.cursor').boundingBox()
+    return Math.hypot(x - 400, y - 300) < 2
+  }, 10000)
+})
+
 await check('behind a proxy with TLS a page keeps to doors with TLS, and goes on where the browser forbids one', async () => {
   const pem = execFileSync('openssl', 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout -'.split(' '), { stdio: 'pipe' })
   const secure = to => proxy({ to, server: tls.createServer({ key: pem, cert: pem }), event: 'secureConnection' })

@@ -1,6 +1,7 @@
 // How long a cursor's way is among 20 who all move, at 5 peers, until a script has it: 'programs' have sockets alone, so that the time is the
 // peers'; 'quiet' pages have room.js and draw nothing; 'pages' are those of 'starling cursors'; in 'mixed' two are such pages and the others
 // programs, and the way from page to page counts: what somebody sees who does not have everybody's browser on his own machine.
+// All cursors are in sight. Of pages it also says when a frame had the new place, and how many frames they drew.
 // The processors that peers and Chromium have used tell whose time it is.
 import fs from 'node:fs'
 import os from 'node:os'
@@ -9,8 +10,8 @@ import { bareBrowser } from './bare.mjs'
 import { atEnd, check, finish, peers, site, sleep, until } from './tools.mjs'
 
 const PEOPLE = 20, PEERS = 5, WARM_MS = 15000, MS = 8000, WANTED_MS = 20, TAKEN_AT_ONCE = 3
-// A place says who and which: each has a column of the page, and goes down in it.
-const APART = 12
+// A place says who and which: each has a column of the page, and goes down the part of it that the windows show, 16 pixels a step.
+const APART = 12, STEPS = 16
 const [rounds, everyMs, kinds] = [Number(process.argv[2] ?? 2), Number(process.argv[3] ?? 100), (process.argv[4] ?? 'programs,mixed,quiet,pages').split(',')]
 
 /** One who points, and writes down when he did and what he sees: who, which, when. */
@@ -35,7 +36,7 @@ class Program {
       for (let i = 2, left = message[1]; left > 0; left--, i += 7) {
         // To the last byte of the client's number.
         while (message[i] > 127) i++
-        this.#got.push([message[i + 3] / APART, message[i + 4] * 256 + message[i + 5], at])
+        this.#got.push([message[i + 3] / APART, message[i + 4] * STEPS + message[i + 5], at])
       }
     })
   }
@@ -45,7 +46,7 @@ class Program {
     await sleep(Math.random() * everyMs)
     for (; performance.now() < end; await sleep(everyMs)) {
       const count = this.#sent.push(performance.timeOrigin + performance.now()) - 1
-      this.socket.send([64, 0, this.number * APART, count >> 8, count & 255, 0])
+      this.socket.send([64, 0, this.number * APART, Math.floor(count / STEPS), count % STEPS, 0])
     }
     await sleep(500)
     return { first, sent: this.#sent, got: this.#got }
@@ -61,22 +62,28 @@ class Page {
     Object.assign(this, { page, number })
   }
   run(ms) {
-    return this.page.evaluate(async ([number, ms, everyMs, apart]) => {
+    return this.page.evaluate(async ([number, ms, everyMs, apart, steps]) => {
       const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
       if (!window.sent) {
         window.sent = []
-        starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[1] / apart, bytes[2] * 256 + bytes[3], performance.timeOrigin + performance.now()]))
+        starlingRoom.addEventListener('glimpse', ({ detail: { bytes } }) => got.push([bytes[1] / apart, bytes[2] * steps + bytes[3], performance.timeOrigin + performance.now()]))
+        const ask = requestAnimationFrame
+        window.requestAnimationFrame = draw => ask(now => {
+          draw(now)
+          drawn.push(performance.timeOrigin + performance.now())
+        })
       }
       window.got = []
+      window.drawn = []
       const first = sent.length, end = performance.now() + ms
       await sleep(Math.random() * everyMs)
       for (; performance.now() < end; await sleep(everyMs)) {
         const count = sent.push(performance.timeOrigin + performance.now()) - 1
-        starlingRoom.glimpse(0, number * apart, count >> 8, count & 255, 0)
+        starlingRoom.glimpse(0, number * apart, Math.floor(count / steps), count % steps, 0)
       }
       await sleep(500)
-      return { first, sent, got }
-    }, [this.number, ms, everyMs, APART])
+      return { first, sent, got, drawn }
+    }, [this.number, ms, everyMs, APART, STEPS])
   }
   seen() {
     return this.page.evaluate(() => window.starlingRoom?.people.size).catch(() => 0)
@@ -85,7 +92,7 @@ class Page {
 
 /** What the threads of processes have used and waited for, as the kernel counts it: milliseconds, and how often they waited. */
 const used = children => {
-  const sum = { ranMs: 0, waitedMs: 0, times: 0 }
+  const sum = { ranMs: 0, waitedMs: 0, times: 0, stolenMs: stolenMs() }
   for (const { pid } of children) {
     for (const task of fs.readdirSync(`/proc/${pid}/task`)) {
       const [ran, waited, times] = fs.readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ').map(Number)
@@ -96,6 +103,8 @@ const used = children => {
   }
   return sum
 }
+/** What the host of a virtual machine has kept from it. */
+const stolenMs = () => 10 * fs.readFileSync('/proc/stat', 'utf8').split(/ +/)[8]
 const part = (all, share) => (all.length ? all[Math.floor(share * (all.length - 1))].toFixed(1) : '–')
 
 console.log(`${os.cpus().length} × ${os.cpus()[0].model} · load ${os.loadavg()[0].toFixed(1)} · each moves every ${everyMs} ms`)
@@ -115,20 +124,26 @@ for (let round = 1; round <= rounds; round++) {
       await Promise.all(people.map(one => one.run(WARM_MS)))
       const children = serving.map(one => one.child), before = used(children), browserBefore = await browser?.used()
       const all = await Promise.all(people.map(one => one.run(MS)))
-      const after = used(children), browserAfter = await browser?.used(), ways = []
+      const after = used(children), browserAfter = await browser?.used(), ways = [], shown = []
       let came = 0
-      all.forEach(({ got }, to) => got.forEach(([from, count, at]) => {
+      all.forEach(({ got, drawn }, to) => got.forEach(([from, count, at]) => {
         if (from === to || count < all[from].first) return
         came++
-        if (kind !== 'mixed' || Math.max(from, to) < 2) ways.push(at - all[from].sent[count])
+        if (kind === 'mixed' && Math.max(from, to) >= 2) return
+        ways.push(at - all[from].sent[count])
+        const frame = drawn?.find(when => when >= at)
+        if (frame) shown.push(frame - all[from].sent[count])
       }))
-      ways.sort((a, b) => a - b)
+      const rates = all.filter(({ drawn }) => drawn?.length).map(({ drawn }) => (1000 * (drawn.length - 1)) / (drawn.at(-1) - drawn[0]))
+      for (const values of [ways, shown, rates]) values.sort((a, b) => a - b)
       const places = all.reduce((sum, { first, sent }) => sum + sent.length - first, 0) * (PEOPLE - 1)
       const processors = ms => (ms / (MS + 500)).toFixed(2)
       const chromium = Object.keys(browserAfter ?? {}).sort().map(what => `${what} ${processors(1000 * (browserAfter[what] - browserBefore[what]))}`)
       return `p50 ${part(ways, 0.5)}, p95 ${part(ways, 0.95)} ms, ${part(ways, 0.95) <= WANTED_MS ? 'within' : 'NOT within'} the ${WANTED_MS} that are wanted;`
+        + (shown.length ? ` until a frame has it p50 ${part(shown, 0.5)}, p95 ${part(shown, 0.95)} ms, at ${part(rates, 0.5)} frames a second (the least ${part(rates, 0)});` : '')
         + ` ${((100 * came) / places).toFixed(0)} % of ${places} places came, others were overtaken; processors used: peers ${processors(after.ranMs - before.ranMs)}`
-        + `${browser ? `, Chromium's ${chromium.join(', ')}` : ''}; the peers waited ${((after.waitedMs - before.waitedMs) / (after.times - before.times)).toFixed(1)} ms for one each time`
+        + `${browser ? `, Chromium's ${chromium.join(', ')}` : ''}, withheld by the host ${processors(after.stolenMs - before.stolenMs)};`
+        + ` the peers waited ${((after.waitedMs - before.waitedMs) / (after.times - before.times)).toFixed(1)} ms for one each time`
     })
   }
 }

@@ -5,13 +5,17 @@ import { Room } from './room.js'
 const BIRDS = ['Starling', 'Robin', 'Wren', 'Finch', 'Swift', 'Heron', 'Lark', 'Magpie', 'Plover', 'Siskin', 'Dunnock', 'Avocet', 'Curlew', 'Linnet', 'Osprey', 'Puffin', 'Kestrel', 'Tern']
 export const COLOURS = ['#0b7285', '#c2255c', '#5f3dc4', '#2b8a3e', '#c4510a', '#1864ab', '#9c36b5', '#7a5b00', '#c92a2a', '#087f5b']
 const FOLLOW_MS = 45
+/** A page may change its layout without an event. */
+const VIEW_MS = 500
 const SAID_MS = 6000
 const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
 const PAGE_PIXELS_MIN = 4096
+/** So far a label may reach from its arrow, and a page be scrolled before its script hears of it. */
+const NEAR_PIXELS = 400
 const STYLE = `
-:host { all: initial; position: fixed; inset: 0; overflow: hidden; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
-.cursor { position: absolute; left: 0; top: 0; will-change: transform; transition: opacity .25s; --colour: #0b7285; }
+:host { all: initial; position: fixed; inset: 0; contain: strict; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
+.cursor { position: absolute; left: 0; top: 0; will-change: transform; contain: layout style; transition: opacity .25s; --colour: #0b7285; }
 .cursor.new { opacity: 0; }
 svg { display: block; width: 18px; height: 22px; fill: var(--colour); stroke: #fff; stroke-width: 1.5; filter: drop-shadow(0 1px 2px rgb(0 0 0 / .35)); }
 .label { position: absolute; left: 14px; top: 17px; max-width: 260px; width: max-content; padding: 3px 9px; border-radius: 4px 12px 12px 12px; background: var(--colour); color: #fff; box-shadow: 0 1px 4px rgb(0 0 0 / .25); overflow-wrap: anywhere; white-space: pre-wrap; }
@@ -43,6 +47,16 @@ const boxOf = area => {
   const { scrollWidth, scrollHeight } = document.scrollingElement ?? area
   return { left: -scrollX, top: -scrollY, width: scrollWidth, height: Math.max(scrollHeight, PAGE_PIXELS_MIN) }
 }
+/** The areas in the window, and the window. */
+const measure = () => ({ boxes: areas().map(boxOf), width: innerWidth, height: innerHeight, density: devicePixelRatio })
+const inWindow = ({ boxes }, { area, x, y }) => {
+  const box = boxes[area] ?? boxes[0]
+  return [box.left + (x / 65535) * box.width, box.top + (y / 65535) * box.height]
+}
+const isNear = (view, where) => {
+  const [x, y] = inWindow(view, where)
+  return Math.min(x, y, view.width - x, view.height - y) > -NEAR_PIXELS
+}
 const place = (x, y) => {
   const all = areas()
   const hit = document.elementsFromPoint(x, y).map(element => element.closest('[data-cursors]')).find(Boolean)
@@ -55,6 +69,9 @@ const place = (x, y) => {
 class Cursor {
   at = null
   target = null
+  #transform = ''
+  /** Whether it was drawn where it may be seen. */
+  #near = true
   constructor(layer) {
     this.box = document.createElement('div')
     this.box.className = 'cursor new'
@@ -84,6 +101,12 @@ class Cursor {
     if (!this.at || this.at.area !== area) this.at = { ...this.target }
     this.box.classList.remove('new')
   }
+  /** Far outside the window it jumps, and needs no frame. */
+  jumps(view) {
+    if (!this.target || this.#near || isNear(view, this.target)) return false
+    this.at = { ...this.target }
+    return true
+  }
   /** A part of the way; false when it is there. */
   step(ms) {
     if (!this.target) return false
@@ -94,12 +117,13 @@ class Cursor {
     this.at.y += there ? dy : dy * share
     return !there
   }
-  draw(boxes) {
+  draw(view) {
     if (!this.at) return
-    const box = boxes[this.at.area] ?? boxes[0]
+    this.#near = isNear(view, this.at)
     // On whole pixels of the screen: between them its name would blur.
-    const whole = length => Math.round(length * devicePixelRatio) / devicePixelRatio
-    this.box.style.transform = `translate(${whole(box.left + (this.at.x / 65535) * box.width)}px, ${whole(box.top + (this.at.y / 65535) * box.height)}px)`
+    const [x, y] = inWindow(view, this.at).map(length => Math.round(length * view.density) / view.density)
+    const transform = `translate(${x}px, ${y}px)`
+    if (transform !== this.#transform) this.box.style.transform = this.#transform = transform
   }
 }
 
@@ -114,17 +138,17 @@ export function showCursors(room, { heard = true } = {}) {
   const cursors = new Map()
   const glimpses = new Map()
   const pointer = { x: innerWidth / 2, y: innerHeight / 2 }
-  let frame = 0, lastMs = 0
+  let frame = 0, lastMs = 0, view = null
 
   const draw = now => {
     frame = 0
     const ms = Math.min(100, now - lastMs)
     lastMs = now
-    const boxes = areas().map(boxOf)
+    view = measure()
     let moving = false
     for (const cursor of cursors.values()) {
-      moving = cursor.step(ms) || moving
-      cursor.draw(boxes)
+      if (!cursor.jumps(view) && cursor.step(ms)) moving = true
+      cursor.draw(view)
     }
     if (moving) soon()
   }
@@ -138,8 +162,9 @@ export function showCursors(room, { heard = true } = {}) {
     if (bytes.length !== 5) return
     const where = [bytes[0], bytes[1] * 256 + bytes[2], bytes[3] * 256 + bytes[4]]
     glimpses.set(client, where)
-    cursors.get(client)?.goesTo(where)
-    soon()
+    const cursor = cursors.get(client)
+    cursor?.goesTo(where)
+    if (!view || performance.now() - lastMs > VIEW_MS || !cursor?.jumps(view)) soon()
   }
 
   room.addEventListener('glimpse', ({ detail }) => point(detail.client, detail.bytes))
