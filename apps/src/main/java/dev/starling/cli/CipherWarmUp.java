@@ -1,6 +1,7 @@
 package dev.starling.cli;
 
 import dev.starling.identity.AesGcm;
+import java.nio.ByteBuffer;
 
 /**
  * Has AES-GCM compiled while a command that is about to move many bytes still looks for the other side. The JVM uses the
@@ -27,9 +28,14 @@ final class CipherWarmUp {
         byte[] header = new byte[5];
         byte[] sealed = new byte[MESSAGE_BYTES + AesGcm.TAG_BYTES];
         byte[] opened = new byte[sealed.length];
+        ByteBuffer direct = ByteBuffer.allocateDirect(sealed.length);
         for (int i = 0; i < MESSAGES; i++) {
             sealing.seal(i, header, 0, header.length, sealed, 0, MESSAGE_BYTES, sealed, 0);
             opening.open(i, header, 0, header.length, sealed, 0, sealed.length, opened, 0);
+            // The copies to and from a socket or a file, of which the same holds.
+            direct.clear().put(ByteBuffer.wrap(sealed));
+            ByteBuffer.wrap(opened).put(direct.flip());
+            direct.flip().get(opened);
         }
     }
 }

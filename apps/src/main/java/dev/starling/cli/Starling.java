@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** The program {@code starling}. */
 public final class Starling {
@@ -28,13 +29,14 @@ public final class Starling {
         if (Boolean.getBoolean("starling.nativeCurves")) {
             NativeCurves.loadWhenBusy();
         }
+        if (Boolean.getBoolean("starling.bulk")) {
+            CipherWarmUp.begin();
+        }
         RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
+        Map<String, String> environment = System.getenv();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run(worlds);
             System.exit(ExitCode.DONE);
-        }
-        if (Boolean.getBoolean("starling.bulk")) {
-            CipherWarmUp.begin();
         }
         if (hasLostCharacters(args)) {
             System.err.println(
@@ -46,7 +48,7 @@ public final class Starling {
                 new FileInputStream(FileDescriptor.in),
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
-                System.getenv(),
+                environment,
                 Boolean.getBoolean("starling.terminal.out"),
                 Boolean.getBoolean("starling.terminal.err"),
                 worlds);

@@ -58,7 +58,7 @@ final class Training {
     private static final String LITTLE = "4MiB";
 
     private static final int BULK_BYTES = 64 << 20;
-    private static final int LETTER_BYTES = 1 << 16;
+    private static final int LETTER_BYTES = 4 << 20;
 
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
@@ -80,7 +80,8 @@ final class Training {
                 case "texts" -> training.texts();
                 case "ping" -> training.ping();
                 case "streams" -> training.hosts(BULK);
-                case "files" -> training.files();
+                case "codes" -> training.codes();
+                case "files" -> training.torrents();
                 default -> training.others();
             }
         } catch (InterruptedException e) {
@@ -88,11 +89,6 @@ final class Training {
         } catch (IOException noRoom) {
             // What could not be gone through stays untrained.
         }
-    }
-
-    private void files() throws InterruptedException, IOException {
-        codes();
-        torrents();
     }
 
     /** What has no recording of its own. */
@@ -184,6 +180,9 @@ final class Training {
         List<Thread> threads = new ArrayList<>();
         try {
             Files.write(letter, new byte[LETTER_BYTES]);
+            // For what listening takes.
+            real.ownAddresses();
+            said(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
             ByteArrayOutputStream seed = background(
                     threads, "seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
             for (String mailbox : said(seed, MAILBOX)) {
@@ -193,7 +192,7 @@ final class Training {
                     said(background(threads, own, "get", code), TEXT);
                 }
                 for (String code : said(background(threads, own, "send", letter.toString()), CODE)) {
-                    said(background(threads, own, "get", code, "--output", got.toString()), RECEIVED);
+                    said(background(threads, own, "get", code, "--output", got + "/"), RECEIVED);
                 }
             }
         } finally {

@@ -41,20 +41,13 @@ final class EdwardsPoint {
         return known(BASE);
     }
 
-    /** A point that is written in a specification. */
-    static EdwardsPoint known(byte[] encoded) {
-        EdwardsPoint point = decode(encoded);
-        if (point == null) {
-            throw new IllegalArgumentException("no point of the group");
-        }
-        return point;
-    }
-
     /** Null for what is no point of the base point's group, in its only encoding, and for the neutral one. */
     static @Nullable EdwardsPoint decode(byte[] encoded) {
-        if (encoded.length != BYTES || !Ed25519.validatePublicKeyFull(encoded, 0)) {
-            return null;
-        }
+        return encoded.length == BYTES && Ed25519.validatePublicKeyFull(encoded, 0) ? known(encoded) : null;
+    }
+
+    /** A point that is written in a specification; checking it would take as long as a multiplication. */
+    static EdwardsPoint known(byte[] encoded) {
         EdwardsPoint point = neutral();
         X25519Field.decode255(encoded, point.y);
         // x² = (y² − 1) / (d·y² + 1)

@@ -118,15 +118,17 @@ final class Giving {
 
     /** Whether the receiver has everything; otherwise he has gone. */
     private boolean give(Wire wire, Flock.Member member) {
-        byte[] message = new byte
-                [NUMBERED + Math.min(listing.pieceBytes(), (int) Math.min(Integer.MAX_VALUE - 64, listing.bytes()))];
+        byte[] message = new byte[Wire.SLICE_AT + Wire.SLICE_BYTES];
         while (true) {
             switch (flock.next(member)) {
                 case Flock.Step.Give(int piece) -> {
                     int length = listing.bytesOf(piece);
-                    ByteBuffer.wrap(message).putInt(piece);
-                    contents.read((long) piece * listing.pieceBytes(), message, NUMBERED, length);
-                    wire.write(Wire.PIECE, message, NUMBERED + length);
+                    long begin = (long) piece * listing.pieceBytes();
+                    for (int at = 0; at < length; at += Wire.SLICE_BYTES) {
+                        int count = Math.min(Wire.SLICE_BYTES, length - at);
+                        contents.read(begin + at, message, Wire.SLICE_AT, count);
+                        wire.writeSlice(piece, message, count);
+                    }
                 }
                 case Flock.Step.Fetch(int piece, Flock.Member from) -> {
                     ProtoWriter told = new ProtoWriter()

@@ -2,8 +2,10 @@ package dev.starling.transfer;
 
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.RandomAccess;
 
 /**
  * What is given: one file, or a folder with all that is in it. The contents of all files, one behind the other, are one row of bytes, which travels in pieces.
@@ -32,7 +34,28 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
 
     /** Keeps a copy. */
     public Listing {
-        entries = List.copyOf(entries);
+        entries = new Summed(entries);
+    }
+
+    /** The sum is asked for with every piece. */
+    private static final class Summed extends AbstractList<Entry> implements RandomAccess {
+        private final List<Entry> all;
+        private final long bytes;
+
+        Summed(List<Entry> entries) {
+            all = List.copyOf(entries);
+            bytes = all.stream().mapToLong(Entry::bytes).sum();
+        }
+
+        @Override
+        public Entry get(int index) {
+            return all.get(index);
+        }
+
+        @Override
+        public int size() {
+            return all.size();
+        }
     }
 
     /** A single file. */
@@ -42,7 +65,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
 
     /** Of all files. */
     public long bytes() {
-        return entries.stream().mapToLong(Entry::bytes).sum();
+        return ((Summed) entries).bytes;
     }
 
     /** How many there are. */

@@ -13,8 +13,8 @@ import java.util.Arrays;
  * a stream of libp2p: there is little code to compile, and it runs seldom.
  */
 final class SealedPipe implements Pipe {
-    /** Five of them hold a piece. */
-    static final int RECORD_BYTES_MAX = 205 << 10;
+    /** The message of one slice. */
+    static final int RECORD_BYTES_MAX = Wire.SLICE_AT + Wire.SLICE_BYTES;
     /** 16 GiB at most, far below what one key of GCM is good for (RFC 8446 §5.5). */
     static final int RECORDS_PER_KEY = 1 << 16;
 

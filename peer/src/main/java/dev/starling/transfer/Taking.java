@@ -121,21 +121,32 @@ final class Taking {
     }
 
     private void take(Wire wire, Listing listing, Store.Part part, Fellows.Held held) {
+        int begun = -1;
+        int at = 0;
         while (true) {
             Wire.Message message = wire.read();
             switch (message.kind()) {
                 case Wire.PIECE -> {
                     int piece = message.body().getInt();
-                    if (piece < 0 || piece >= pieces || message.body().remaining() != listing.bytesOf(piece)) {
+                    int length = message.body().remaining();
+                    if (piece < 0
+                            || piece >= pieces
+                            || (at > 0 && piece != begun)
+                            || length > listing.bytesOf(piece) - at) {
                         throw new PeerException(
                                 PeerException.Code.PROTOCOL, "the sender gives a piece that there is not");
                     }
                     part.write(
-                            (long) piece * listing.pieceBytes(),
+                            (long) piece * listing.pieceBytes() + at,
                             message.body().array(),
                             message.body().position(),
-                            message.body().remaining());
-                    arrived(wire, part, held, piece);
+                            length);
+                    begun = piece;
+                    at += length;
+                    if (at == listing.bytesOf(piece)) {
+                        at = 0;
+                        arrived(wire, part, held, piece);
+                    }
                 }
                 case Wire.ELSEWHERE -> elsewhere(wire, listing, part, held, message.rest());
                 case Wire.END -> {

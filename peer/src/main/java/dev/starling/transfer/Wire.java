@@ -12,7 +12,7 @@ final class Wire {
     static final byte HAVE = 'H';
     /** Those of them that are as they should be, as a bit set. */
     static final byte CONFIRMED = 'C';
-    /** A piece: its number, then its bytes. */
+    /** The next slice of a piece: its number, then the bytes. */
     static final byte PIECE = 'P';
     /** Who has a piece: its number, its SHA-256, the peer and its addresses. */
     static final byte ELSEWHERE = 'E';
@@ -30,6 +30,11 @@ final class Wire {
 
     private static final int HEAD_BYTES = 5;
 
+    /** So many stay in a core's cache on their way between disk, cipher and socket; a whole piece does not. */
+    static final int SLICE_BYTES = 256 << 10;
+    /** Where they begin in their message. */
+    static final int SLICE_AT = HEAD_BYTES + Integer.BYTES;
+
     /** One message; {@code body} begins with a number for those that have one. */
     record Message(byte kind, ByteBuffer body) {
         byte[] rest() {
@@ -40,7 +45,8 @@ final class Wire {
     }
 
     private final Pipe pipe;
-    private byte[] piece = new byte[0];
+    /** What has come and is not read yet. A message that was written at once comes here without a copy. */
+    private final ByteBuffer come = ByteBuffer.allocate(SLICE_AT + SLICE_BYTES).limit(0);
 
     Wire(Pipe pipe) {
         this.pipe = pipe;
@@ -50,22 +56,38 @@ final class Wire {
         return pipe;
     }
 
-    /** For one thread. The body of a piece is lent until the next one is read. */
+    /** For one thread. The body is lent until the next message is read. */
     Message read() {
-        ByteBuffer head = ByteBuffer.wrap(pipe.readExactly(HEAD_BYTES));
-        byte kind = head.get();
-        int length = head.getInt();
+        await(HEAD_BYTES);
+        byte kind = come.get();
+        int length = come.getInt();
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
             throw new PeerException(PeerException.Code.TOO_LARGE, "a message of " + (length & 0xffff_ffffL) + " bytes");
         }
-        if (kind != PIECE) {
-            return new Message(kind, ByteBuffer.wrap(pipe.readExactly(length)));
+        if (length > come.capacity()) {
+            byte[] body = new byte[length];
+            int there = come.remaining();
+            come.get(body, 0, there);
+            pipe.readExactly(body, there, length - there);
+            return new Message(kind, ByteBuffer.wrap(body));
         }
-        if (piece.length < length) {
-            piece = new byte[length];
+        await(length);
+        int at = come.position();
+        come.position(at + length);
+        return new Message(kind, ByteBuffer.wrap(come.array(), at, length));
+    }
+
+    private void await(int bytes) {
+        if (!come.hasRemaining() || come.position() + bytes > come.capacity()) {
+            come.compact().flip();
         }
-        pipe.readExactly(piece, 0, length);
-        return new Message(kind, ByteBuffer.wrap(piece, 0, length));
+        while (come.remaining() < bytes) {
+            int count = pipe.read(come.array(), come.limit(), come.capacity() - come.limit());
+            if (count < 0) {
+                throw Pipe.endedEarly();
+            }
+            come.limit(come.limit() + count);
+        }
     }
 
     /** The next message, which is of this kind. */
@@ -78,17 +100,19 @@ final class Wire {
         return message;
     }
 
-    void write(byte kind, byte[] body) {
-        write(kind, body, body.length);
+    synchronized void write(byte kind, byte[] body) {
+        byte[] message = ByteBuffer.allocate(HEAD_BYTES + body.length)
+                .put(kind)
+                .putInt(body.length)
+                .put(body)
+                .array();
+        pipe.write(message, 0, message.length);
     }
 
-    /** The first bytes of an array that is used again afterwards. */
-    synchronized void write(byte kind, byte[] body, int length) {
-        byte[] head = ByteBuffer.allocate(HEAD_BYTES).put(kind).putInt(length).array();
-        pipe.write(head, 0, head.length);
-        if (length > 0) {
-            pipe.write(body, 0, length);
-        }
+    /** @param message has so many bytes of the piece from {@link #SLICE_AT} on, and can be used again afterwards */
+    synchronized void writeSlice(int piece, byte[] message, int length) {
+        ByteBuffer.wrap(message).put(PIECE).putInt(Integer.BYTES + length).putInt(piece);
+        pipe.write(message, 0, SLICE_AT + length);
     }
 
     void write(byte kind, int number, byte... more) {

@@ -1,7 +1,6 @@
 package dev.starling.cli.frame;
 
 import dev.starling.text.Sizes;
-import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -27,6 +26,11 @@ public final class ByteSize implements ITypeConverter<Long> {
             value /= 1024;
             unit++;
         }
-        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.2f %s", value, units[unit]);
+        if (unit == 0) {
+            return Math.round(value) + " B";
+        }
+        // A format would set up the JDK's locales.
+        long hundredths = Math.round(100 * value);
+        return hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100 + " " + units[unit];
     }
 }

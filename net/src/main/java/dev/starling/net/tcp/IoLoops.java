@@ -161,14 +161,13 @@ public final class IoLoops implements AutoCloseable {
     /** One for the process: its chunks outlive worlds. */
     private static final class Pool {
         private static final int PAGE_BYTES = 8192;
-        private static final int CHUNK_ORDER = 9;
         /** No heap arenas: sockets need direct buffers, and nothing else is allocated here. */
         private static final PooledByteBufAllocator BUFFERS = new PooledByteBufAllocator(
                 true,
                 0,
                 LinkOptions.DEFAULT.loops(),
                 PAGE_BYTES,
-                CHUNK_ORDER,
+                PooledByteBufAllocator.defaultMaxOrder(),
                 PooledByteBufAllocator.defaultSmallCacheSize(),
                 PooledByteBufAllocator.defaultNormalCacheSize(),
                 false);

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the TLS of a world's WebSockets. Safe to use from any thread. */
 public final class WebTls {
-    private static final System.Logger LOG = System.getLogger("dev.starling.net");
     /** Authorities renew certificates days before they end. */
     private static final long LOOK_AGAIN_NS = TimeUnit.MINUTES.toNanos(1);
     /** How long the farewell may take where the other side reads nothing. */
@@ -143,7 +142,8 @@ public final class WebTls {
                 throw refused("", e);
             }
             // A renewal may be half written; the next look finds the rest.
-            LOG.log(System.Logger.Level.WARNING, "the certificate stays as it was: " + e.getMessage());
+            System.getLogger("dev.starling.net")
+                    .log(System.Logger.Level.WARNING, "the certificate stays as it was: " + e.getMessage());
         }
         return made;
     }

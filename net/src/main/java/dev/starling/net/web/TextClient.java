@@ -7,7 +7,6 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -69,14 +68,16 @@ public final class TextClient implements TextLink {
     private static HttpClient clientFor(URI server) {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN);
         if (server.getScheme().equalsIgnoreCase("ws")) {
-            try {
-                // Never used; the default one would read all certificates that the JDK trusts.
-                builder.sslContext(SSLContext.getInstance("TLS")).sslParameters(new SSLParameters());
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JDK has TLS", e);
-            }
+            builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
         return builder.build();
+    }
+
+    /** The client wants one where it uses none; a real one would set up all suites, and read all certificates that the JDK trusts. */
+    private static final class NoTls extends SSLContext {
+        NoTls() {
+            super(null, null, "none");
+        }
     }
 
     private static String text(Throwable failed) {

@@ -1,0 +1,78 @@
+package dev.starling.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WireTest {
+    /** Gives back what was written, so many bytes at a time. */
+    private static final class Echo extends ByteArrayOutputStream implements Pipe {
+        private final int atOnce;
+        private int at;
+
+        Echo(int atOnce) {
+            this.atOnce = atOnce;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) {
+            int given = Math.min(Math.min(length, atOnce), count - at);
+            System.arraycopy(buf, at, into, offset, given);
+            at += given;
+            return given == 0 ? -1 : given;
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public void abort() {
+            count--;
+        }
+
+        @Override
+        public String way() {
+            return "back";
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 16_384, Wire.SLICE_BYTES, Integer.MAX_VALUE})
+    void messagesOfAnyLengthComeWholeHoweverTheStreamCutsThem(int atOnce) {
+        SplittableRandom random = new SplittableRandom(atOnce);
+        Wire wire = new Wire(new Echo(atOnce));
+        List<byte[]> bodies = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            byte[] body = new byte[random.nextInt(3) * Wire.SLICE_BYTES + random.nextInt(12)];
+            random.nextBytes(body);
+            bodies.add(body);
+            wire.write(Wire.LISTING, body);
+        }
+
+        for (byte[] body : bodies) {
+            assertThat(Arrays.mismatch(wire.read(Wire.LISTING).rest(), body)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aSliceHasTheNumberOfItsPieceAndOneThatIsCutShortIsNotRead() {
+        Echo pipe = new Echo(Integer.MAX_VALUE);
+        Wire wire = new Wire(pipe);
+        byte[] message = new byte[Wire.SLICE_AT + 3];
+        Arrays.fill(message, (byte) 7);
+        wire.writeSlice(258, message, 2);
+        wire.writeSlice(258, message, 3);
+        pipe.abort();
+
+        assertThat(wire.read(Wire.PIECE).rest()).containsExactly(0, 0, 1, 2, 7, 7);
+        assertThatThrownBy(wire::read).hasMessageContaining("ended before its message did");
+    }
+}
