@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A plain link, for threads that wait. */
 final class PlainPipe implements Carrier, LinkHandler {
-    /** Bytes wait in arrays of this length, which are used again. */
-    private static final int BLOCK_BYTES = 256 << 10;
+    /** Bytes wait in arrays of this length, which are used again. One holds the record of a slice. */
+    private static final int BLOCK_BYTES = 257 << 10;
 
     private static final int WAITING_BYTES_MAX = 2 << 20;
 

@@ -281,7 +281,7 @@ class TransfersTest {
         Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
         Code code = sending.code();
         world.spawn("the sender's person", () -> {
-            while (disk.written == 0) {
+            while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
             }
             sending.close();
@@ -351,7 +351,7 @@ class TransfersTest {
         Peer sender = open();
         Code code = Transfers.on(sender).send(new Film(), TransfersTest::set).code();
         world.spawn("the power fails", () -> {
-            while (disk.written == 0) {
+            while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
             }
             world.crash(sender);
@@ -367,7 +367,7 @@ class TransfersTest {
         try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set)) {
             Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set);
             world.spawn("the receiver's person", () -> {
-                while (disk.written == 0) {
+                while (disk.present().isEmpty()) {
                     world.sleep(Duration.ofMillis(10));
                 }
                 getting.close();
@@ -389,7 +389,7 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         world.spawn("the seed's person", () -> {
-            while (disk.written == 0) {
+            while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
             }
             relay.close();
