@@ -1,7 +1,7 @@
 // How long a cursor's way is among 20 who all move, at 5 peers, until a script has it: 'programs' have sockets alone, so that the time is the
 // peers'; 'quiet' pages have room.js and draw nothing; 'pages' are those of 'starling cursors'; in 'mixed' two are such pages and the others
 // programs, and the way from page to page counts: what somebody sees who does not have everybody's browser on his own machine.
-// All cursors are in sight. Of pages it also says when a frame had the new place, and how many frames they drew.
+// All cursors are in sight. Of pages it also says when the first frame towards the new place was made, and how many frames they drew.
 // The processors that peers and Chromium have used tell whose time it is.
 import fs from 'node:fs'
 import os from 'node:os'
@@ -140,7 +140,7 @@ for (let round = 1; round <= rounds; round++) {
       const processors = ms => (ms / (MS + 500)).toFixed(2)
       const chromium = Object.keys(browserAfter ?? {}).sort().map(what => `${what} ${processors(1000 * (browserAfter[what] - browserBefore[what]))}`)
       return `p50 ${part(ways, 0.5)}, p95 ${part(ways, 0.95)} ms, ${part(ways, 0.95) <= WANTED_MS ? 'within' : 'NOT within'} the ${WANTED_MS} that are wanted;`
-        + (shown.length ? ` until a frame has it p50 ${part(shown, 0.5)}, p95 ${part(shown, 0.95)} ms, at ${part(rates, 0.5)} frames a second (the least ${part(rates, 0)});` : '')
+        + (shown.length ? ` until it begins to move there p50 ${part(shown, 0.5)}, p95 ${part(shown, 0.95)} ms, at ${part(rates, 0.5)} frames a second (the least ${part(rates, 0)});` : '')
         + ` ${((100 * came) / places).toFixed(0)} % of ${places} places came, others were overtaken; processors used: peers ${processors(after.ranMs - before.ranMs)}`
         + `${browser ? `, Chromium's ${chromium.join(', ')}` : ''}, withheld by the host ${processors(after.stolenMs - before.stolenMs)};`
         + ` the peers waited ${((after.waitedMs - before.waitedMs) / (after.times - before.times)).toFixed(1)} ms for one each time`

@@ -1,6 +1,7 @@
 package dev.starling.cli;
 
 import dev.starling.identity.AesGcm;
+import dev.starling.identity.Hashes;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,6 +14,8 @@ final class CipherWarmUp {
 
     /** Long enough to take the branches that a full record takes, which ends one byte behind a block. */
     private static final int MESSAGE_BYTES = 513;
+
+    private static final int HASH_BLOCK_BYTES = 64;
 
     private CipherWarmUp() {}
 
@@ -29,6 +32,7 @@ final class CipherWarmUp {
         byte[] sealed = new byte[MESSAGE_BYTES + AesGcm.TAG_BYTES];
         byte[] opened = new byte[sealed.length];
         ByteBuffer direct = ByteBuffer.allocateDirect(sealed.length);
+        Hashes.Running hash = new Hashes.Running();
         for (int i = 0; i < MESSAGES; i++) {
             sealing.seal(i, header, 0, header.length, sealed, 0, MESSAGE_BYTES, sealed, 0);
             opening.open(i, header, 0, header.length, sealed, 0, sealed.length, opened, 0);
@@ -36,6 +40,8 @@ final class CipherWarmUp {
             direct.clear().put(ByteBuffer.wrap(sealed));
             ByteBuffer.wrap(opened).put(direct.flip());
             direct.flip().get(opened);
+            // Pieces from an earlier attempt or from other receivers are hashed, a mebibyte with each call.
+            hash.update(opened, 0, HASH_BLOCK_BYTES);
         }
     }
 }

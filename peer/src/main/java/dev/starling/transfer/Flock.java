@@ -25,7 +25,7 @@ final class Flock {
     private static final int FETCHING_MAX = 4;
 
     private static final int GIVING_MAX = 4;
-    /** Whoever has waited so long for others gets it from the giver. */
+    /** Whoever has waited so long for others gets a piece from the giver; one after another, while those whom he has asked give none. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** So long at most somebody who has everything stays for others, who would else get from the giver what he alone has. */
@@ -55,11 +55,18 @@ final class Flock {
         /** Since when it has everything. */
         private long completeNs = Env.NEVER;
 
+        /** Since when it waits for others, and has got nothing of them. */
+        private long hungryNs = Env.NEVER;
+
         private @Nullable Pending<Boolean> waiting;
 
         Member(Optional<PeerId> peer, List<Multiaddr> addresses) {
             this.peer = peer;
             this.addresses = List.copyOf(addresses);
+        }
+
+        private boolean reaches(Member other) {
+            return other != this && peer.isPresent() && other.peer.isPresent() && !unreachable.contains(other);
         }
 
         private boolean lacks(int piece) {
@@ -130,6 +137,9 @@ final class Flock {
             if (piece < 0 || piece >= pieces) {
                 return;
             }
+            if (member.fetching.containsKey(piece)) {
+                member.hungryNs = Env.NEVER;
+            }
             done(member, piece);
             member.has.set(piece);
         }
@@ -139,6 +149,9 @@ final class Flock {
     /** A member could not get a piece from somebody else. */
     void missed(Member member, int piece, PeerId from) {
         synchronized (this) {
+            if (!member.fetching.containsKey(piece)) {
+                return;
+            }
             done(member, piece);
             members.stream()
                     .filter(other -> other.peer.equals(Optional.of(from)))
@@ -170,22 +183,21 @@ final class Flock {
 
     /** Waits until there is something to do for a member. */
     Step next(Member member) {
-        boolean patient = true;
         while (true) {
             Pending<Boolean> change;
             synchronized (this) {
-                Step step = choose(member, patient);
+                Step step = choose(member);
                 if (step != null) {
                     return step;
                 }
                 change = host.pending();
                 member.waiting = change;
             }
-            patient = change.await(PATIENCE).isPresent();
+            change.await(PATIENCE);
         }
     }
 
-    private @Nullable Step choose(Member member, boolean patient) {
+    private @Nullable Step choose(Member member) {
         if (!members.contains(member)) {
             return new Step.Gone();
         }
@@ -211,8 +223,10 @@ final class Flock {
         }
         BitSet spread = new BitSet();
         for (Member one : members) {
-            spread.or(one.has);
-            spread.or(one.coming);
+            if (one == member || member.reaches(one)) {
+                spread.or(one.has);
+                spread.or(one.coming);
+            }
         }
         for (int piece = spread.nextClearBit(0); piece < pieces; piece = spread.nextClearBit(piece + 1)) {
             if (member.lacks(piece)) {
@@ -220,7 +234,16 @@ final class Flock {
             }
         }
         // While his own pieces are on their way, it is not others that he waits for.
-        if (!patient && member.coming.isEmpty()) {
+        if (!member.coming.isEmpty()) {
+            return null;
+        }
+        long nowNs = host.home().nowNs();
+        member.hungryNs = Math.min(member.hungryNs, nowNs);
+        if (nowNs - member.hungryNs >= PATIENCE.toNanos()) {
+            if (member.fetching.isEmpty()) {
+                // Nobody has failed him: they are busy, or have nothing yet.
+                member.hungryNs = Env.NEVER;
+            }
             for (int piece = member.has.nextClearBit(0); piece < pieces; piece = member.has.nextClearBit(piece + 1)) {
                 if (member.lacks(piece)) {
                     return give(member, piece);
@@ -245,7 +268,7 @@ final class Flock {
         for (Member other : members) {
             if (other != member) {
                 elsewhere.or(other.has);
-                wanted |= other.peer.isPresent() && !other.unreachable.contains(member);
+                wanted |= other.reaches(member);
             }
         }
         return wanted && elsewhere.cardinality() < pieces;
@@ -258,14 +281,12 @@ final class Flock {
 
     private @Nullable Step elsewhere(Member member) {
         for (Member other : members) {
-            if (other == member
-                    || other.peer.isEmpty()
-                    || member.peer.isEmpty()
-                    || other.giving >= GIVING_MAX
-                    || member.unreachable.contains(other)) {
+            if (!member.reaches(other) || other.giving >= GIVING_MAX) {
                 continue;
             }
-            for (int piece = other.has.nextSetBit(0); piece >= 0; piece = other.has.nextSetBit(piece + 1)) {
+            BitSet more = (BitSet) other.has.clone();
+            more.andNot(member.has);
+            for (int piece = more.nextSetBit(0); piece >= 0; piece = more.nextSetBit(piece + 1)) {
                 if (member.lacks(piece)) {
                     member.fetching.put(piece, other);
                     other.giving++;

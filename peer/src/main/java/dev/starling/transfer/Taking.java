@@ -131,6 +131,7 @@ final class Taking {
                     int length = message.body().remaining();
                     if (piece < 0
                             || piece >= pieces
+                            || length == 0
                             || (at > 0 && piece != begun)
                             || length > listing.bytesOf(piece) - at) {
                         throw new PeerException(
@@ -153,6 +154,11 @@ final class Taking {
                     String changed = Bytes.wrap(message.rest()).text();
                     if (!changed.isEmpty()) {
                         throw Giving.changed(changed);
+                    }
+                    if (has.get() < pieces) {
+                        throw new PeerException(
+                                PeerException.Code.PROTOCOL,
+                                "the sender ends after " + has.get() + " of " + pieces + " pieces");
                     }
                     return;
                 }

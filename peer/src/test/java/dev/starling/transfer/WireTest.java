@@ -3,7 +3,6 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,37 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WireTest {
-    /** Gives back what was written, so many bytes at a time. */
-    private static final class Echo extends ByteArrayOutputStream implements Pipe {
-        private final int atOnce;
-        private int at;
-
-        Echo(int atOnce) {
-            this.atOnce = atOnce;
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) {
-            int given = Math.min(Math.min(length, atOnce), count - at);
-            System.arraycopy(buf, at, into, offset, given);
-            at += given;
-            return given == 0 ? -1 : given;
-        }
-
-        @Override
-        public void close() {}
-
-        @Override
-        public void abort() {
-            count--;
-        }
-
-        @Override
-        public String way() {
-            return "back";
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {3, 16_384, Wire.SLICE_BYTES, Integer.MAX_VALUE})
     void messagesOfAnyLengthComeWholeHoweverTheStreamCutsThem(int atOnce) {

@@ -11,13 +11,19 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Film implements Contents {
     static final int BYTES = 4 << 20;
 
-    final byte[] bytes = new byte[BYTES + 12_345];
+    final byte[] bytes;
     final AtomicLong read = new AtomicLong();
     volatile Optional<String> changed = Optional.empty();
     volatile boolean broken;
-    volatile long listedBytes = bytes.length;
+    volatile long listedBytes;
 
     Film() {
+        this(BYTES + 12_345);
+    }
+
+    Film(int length) {
+        bytes = new byte[length];
+        listedBytes = length;
         new SplittableRandom(9).nextBytes(bytes);
     }
 

@@ -452,6 +452,26 @@ class TransfersTest {
         assertThat(sent).isBetween((long) film.bytes.length, film.bytes.length * 3L / 2);
     }
 
+    /** Behind routers they try in vain; without a port they do not even try. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void receivers_who_cannot_reach_each_other_do_not_wait_for_each_piece(boolean listening) {
+        world.latency(Duration.ofMillis(2), Duration.ofMillis(3)).bandwidth(60_000_000, 1 << 20);
+        Film film = new Film(32 << 20);
+        List<Disk> disks = List.of(new Disk(), new Disk());
+        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(2)))) {
+            Code code = sending.code();
+            for (Disk disk : disks) {
+                world.nextNat(NatKind.SYM);
+                Peer peer = listening ? open() : world.peer(options -> options.srp(false));
+                world.spawn("receiver", () -> take(peer, code, disk));
+            }
+            sending.await();
+        }
+        disks.forEach(disk -> isThere(film, disk));
+        assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(15));
+    }
+
     @Test
     void more_than_was_offered_is_not_taken() {
         Film film = new Film();

@@ -270,8 +270,13 @@ final class FolderPart implements Store.Part {
         place.writeLock().lock();
         try {
             for (Listing.Entry entry : listing.entries()) {
-                if (!entry.folder() && entry.bytes() == 0) {
-                    files.use(file(entry), channel -> {});
+                if (!entry.folder() && (entry.bytes() == 0 || !present.isEmpty())) {
+                    files.use(file(entry), channel -> {
+                        // What an earlier attempt has lost at a file's end was read as zeros, and may have been right.
+                        if (channel.size() < entry.bytes()) {
+                            channel.write(ByteBuffer.allocate(1), entry.bytes() - 1);
+                        }
+                    });
                 }
             }
             files.close();

@@ -20,6 +20,7 @@ import javax.net.ssl.SSLParameters;
 /** A conversation with a WebSocket server by the JDK's client, which knows TLS, proxies and names. */
 public final class TextClient implements TextLink {
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(10);
+    private static final int HTTP3_SINCE = 26;
     private static final int MESSAGE_CHARS_MAX = 16 << 20;
     /** Routers forget connections on which nothing is said, and do not tell. */
     private static final Duration ASKS_EVERY = Duration.ofSeconds(30);
@@ -67,7 +68,8 @@ public final class TextClient implements TextLink {
 
     private static HttpClient clientFor(URI server) {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN);
-        if (server.getScheme().equalsIgnoreCase("ws")) {
+        // Later clients ask the context whether it suits HTTP/3.
+        if (server.getScheme().equalsIgnoreCase("ws") && Runtime.version().feature() < HTTP3_SINCE) {
             builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
         return builder.build();

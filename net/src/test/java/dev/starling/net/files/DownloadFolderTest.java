@@ -203,4 +203,18 @@ class DownloadFolderTest {
         assertThatThrownBy(() -> unpack(zip, HELLO.length)).isInstanceOf(PeerException.class);
         assertThat(Files.exists(folder.resolve("out.txt"))).isFalse();
     }
+
+    @Test
+    void a_part_that_has_lost_the_zeros_at_its_end_gets_them_back() throws IOException {
+        byte[] content = {1, 2, 0, 0};
+        Listing listing = Listing.file("image", content.length, 0, 0);
+        try (Store.Part part = DownloadFolder.of(folder, "image").part(listing)) {
+            part.write(0, content, 0, 2);
+            part.has(0);
+        }
+        try (Store.Part part = DownloadFolder.of(folder, "image").part(listing)) {
+            part.finish();
+        }
+        assertThat(folder.resolve("image")).hasBinaryContent(content);
+    }
 }

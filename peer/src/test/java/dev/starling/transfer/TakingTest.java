@@ -1,0 +1,69 @@
+package dev.starling.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A file of a mebibyte and ten bytes, in two pieces. */
+class TakingTest {
+    private final Listing listing = Listing.file("film", (1 << 20) + 10, 0, 0);
+    private final List<String> asked = new ArrayList<>();
+    private final Store store = (Store) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Store.class, Store.Part.class}, (self, method, arguments) -> {
+                asked.add(method.getName());
+                return switch (method.getName()) {
+                    case "part" -> self;
+                    case "present" -> new BitSet();
+                    default -> null;
+                };
+            });
+
+    /** @param slices each as piece:bytes */
+    private void take(String slices) {
+        Echo pipe = new Echo(Integer.MAX_VALUE);
+        Wire sender = new Wire(pipe);
+        sender.write(
+                Wire.LISTING,
+                Bytes.concat(Bytes.wrap(new byte[Taking.ID_BYTES]), Bytes.wrap(listing.encode()))
+                        .shared());
+        sender.write(Wire.CONFIRMED, new byte[0]);
+        for (String slice : slices.split(" ")) {
+            String[] parts = slice.split(":");
+            sender.write(Wire.PIECE, Integer.parseInt(parts[0]), new byte[Integer.parseInt(parts[1])]);
+        }
+        sender.write(Wire.END, new byte[0]);
+        new Taking(null, new Fellows(null), store, ThisMachine.meetingAt(URI.create("ws://mailbox.example")))
+                .from(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
+    }
+
+    @Test
+    void a_piece_is_there_with_its_last_slice() {
+        take("1:4 1:6 0:1048576");
+
+        assertThat(asked).containsSequence("write", "write", "has", "write", "has", "finish");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1:10, ends after 1 of 2",
+        "0:1048576 1:9, ends after 1 of 2",
+        "1:10 1:10, ends after 1 of 2",
+        "1:4 0:6, that there is not",
+        "1:4 1:7, that there is not",
+        "1:0, that there is not",
+        "2:1, that there is not"
+    })
+    void what_does_not_make_the_whole_file_does_not_get_its_name(String slices, String why) {
+        assertThatThrownBy(() -> take(slices)).hasMessageContaining(why);
+        assertThat(asked).doesNotContain("finish");
+    }
+}
