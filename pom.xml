@@ -73,6 +73,8 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- Raised per module where the tests need more. -->
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:LabelledBreakTarget:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidValueSetter:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidThrows:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.args>
+    <!-- What tests may do besides: pass null, name an address, compare identities, and matters of style. -->
+    <errorprone.tests>-XepCompilingTestOnlyCode -Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ByteBufferBackingArray:OFF -Xep:CanonicalDuration:OFF -Xep:ClassCanBeStatic:OFF -Xep:ClosingStandardOutputStreams:OFF -Xep:DefaultCharset:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineFormatString:OFF -Xep:InputStreamSlowMultibyteRead:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:LongDoubleConversion:OFF -Xep:NonApiType:OFF -Xep:ObjectToString:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:ShortCircuitBoolean:OFF -Xep:ThreadPriorityCheck:OFF -Xep:UnnecessaryParentheses:OFF -Xep:VoidUsed:OFF -Xep:WaitNotInLoop:OFF</errorprone.tests>
     <!-- The launcher builds without tests. Not by maven.test.skip, which leaves the jar of shared tests out as well. -->
     <starling.testCompile.skip>false</starling.testCompile.skip>
     <chicory.version>1.7.5</chicory.version>
@@ -351,11 +353,12 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-requires-automatic</arg>
+            <!-- Arguments with a name of their own can be replaced one by one. -->
+            <lint>-Xlint:all,-processing,-requires-automatic</lint>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne ${errorprone.args}</arg>
+            <checks>-Xplugin:ErrorProne ${errorprone.args}</checks>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -388,12 +391,9 @@
             <id>default-testCompile</id>
             <configuration>
               <skip>${starling.testCompile.skip}</skip>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
+              <compilerArgs>
+                <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</lint>
+                <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
               </compilerArgs>
             </configuration>
           </execution>

@@ -83,13 +83,10 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
+              <compilerArgs>
                 <!-- The JDK's WebSocket client, as somebody else's opinion. -->
-                <arg>--add-modules=java.net.http</arg>
-                <arg>--add-reads=dev.starling.net=java.net.http</arg>
+                <more-modules>--add-modules=java.net.http</more-modules>
+                <more-reads>--add-reads=dev.starling.net=java.net.http</more-reads>
               </compilerArgs>
             </configuration>
           </execution>

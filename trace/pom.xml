@@ -52,14 +52,9 @@
             <id>default-testCompile</id>
             <configuration>
               <!-- The tests' receiver is the JDK's own web server. -->
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--add-modules</arg>
-                <arg>jdk.httpserver</arg>
-                <arg>--add-reads</arg>
-                <arg>dev.starling.trace=jdk.httpserver</arg>
+              <compilerArgs>
+                <more-modules>--add-modules=jdk.httpserver</more-modules>
+                <more-reads>--add-reads=dev.starling.trace=jdk.httpserver</more-reads>
               </compilerArgs>
             </configuration>
           </execution>

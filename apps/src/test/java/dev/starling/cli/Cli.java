@@ -118,7 +118,7 @@ public final class Cli {
         return new Result(exitCode, out(), err());
     }
 
-    /** Runs beside the test until its end or {@link #stop}. */
+    /** Runs beside the test until it ends or is stopped. */
     public Running start(String... arguments) {
         Running running = new Running(this);
         running.thread = Thread.ofPlatform().daemon().start(() -> running.result = call(arguments));

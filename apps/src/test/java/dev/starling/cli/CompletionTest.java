@@ -48,7 +48,6 @@ class CompletionTest {
 
     private String offers(String shell, Path script, String... words) throws IOException, InterruptedException {
         String line = "starling " + String.join(" ", words);
-        String typed = shell.equals("zsh") ? "autoload -U +X compinit && compinit -u; " : "";
         String zsh = "autoload -U +X compinit && compinit -u; autoload -U +X bashcompinit && bashcompinit\n";
         List<String> command = new ArrayList<>(List.of(
                 shell,

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("UnusedVariable") // Fields are found by reflection.
 class HeldTest {
     private static class Base {
         final byte[] array = new byte[1000];

@@ -52,7 +52,7 @@ final class IdentifyAttackTest {
     @Test
     void however_long_a_part_is_what_is_kept_has_a_limit() {
         ProtoWriter part = new ProtoWriter();
-        for (int i = 0; part.length() < 4 << 20; i++) {
+        while (part.length() < 4 << 20) {
             part.bytes(3, filled(256)).bytes(2, ADDRESS.bytes()).bytes(6, filled(8000));
         }
         IdentifyMessage message = IdentifyMessage.of(List.of(part.toBytes()));

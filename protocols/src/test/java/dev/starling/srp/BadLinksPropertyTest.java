@@ -24,7 +24,6 @@ final class BadLinksPropertyTest {
     private static final long BOUND_NS = 60 * SECOND;
 
     private static final class Weather {
-        final Lan lan;
         final SplittableRandom random;
         final double loss;
         final double duplicates;
@@ -34,7 +33,6 @@ final class BadLinksPropertyTest {
         Set<Endpoint> island = Set.of();
 
         Weather(Lan lan, long seed) {
-            this.lan = lan;
             random = new SplittableRandom(~seed);
             loss = 0.3;
             duplicates = random.nextDouble() * 0.3;

@@ -65,7 +65,7 @@ class SrpTraversalMatrixTest {
             }
             Peer one = member(world, first, seeds);
             one.cluster("matrix").subscribe(message -> {});
-            one.ready().await(PATIENCE).orElseThrow();
+            assertThat(one.ready().await(PATIENCE)).isPresent();
             world.run(Duration.ofSeconds(5));
             Duration began = world.elapsed();
             Peer other = member(world, later, seeds);

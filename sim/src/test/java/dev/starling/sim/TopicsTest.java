@@ -18,7 +18,6 @@ import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.Sent;
 import dev.starling.topics.Topic;
-import dev.starling.topics.TopicMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,11 +130,7 @@ class TopicsTest {
         Peer one = open();
         Peer two = open(one);
         Topic source = Gossip.on(one).topic("news");
-        List<TopicMessage> read = new ArrayList<>();
-        Subscription slow = Gossip.on(two).topic("news").subscribe(message -> {
-            world.sleep(Duration.ofMinutes(1));
-            read.add(message);
-        });
+        Subscription slow = Gossip.on(two).topic("news").subscribe(message -> world.sleep(Duration.ofMinutes(1)));
         assertThat(source.awaitPeers(1, SOON)).isTrue();
         for (int i = 0; i < 5000; i++) {
             source.publish("message " + i).await(SOON);

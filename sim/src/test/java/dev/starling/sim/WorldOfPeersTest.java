@@ -59,7 +59,7 @@ class WorldOfPeersTest {
         });
         world.spawn("writer", () -> {
             Peer writer = member();
-            writer.ready().await(SOON).orElseThrow();
+            assertThat(writer.ready().await(SOON)).isPresent();
             world.sleep(Duration.ofSeconds(10).minus(world.elapsed()));
             writer.cluster("news").publish("hello");
             log.add("published at " + world.elapsed().toSeconds());
@@ -72,8 +72,8 @@ class WorldOfPeersTest {
     void a_peer_that_crashed_is_gone_at_once_and_comes_back_as_itself_with_its_store() {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
-        writer.ready().await(SOON).orElseThrow();
-        writer.cluster("news").publish("kept").stored().await(SOON).orElseThrow();
+        assertThat(writer.ready().await(SOON)).isPresent();
+        assertThat(writer.cluster("news").publish("kept").stored().await(SOON)).isPresent();
         Absent absent = world.crash(writer);
         assertThat(world.contains(writer)).isFalse();
         assertThatThrownBy(() -> writer.cluster("news").publish("more")).isInstanceOf(PeerException.class);
@@ -92,8 +92,8 @@ class WorldOfPeersTest {
     void a_peer_that_lost_its_state_comes_back_without_it() {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
-        writer.ready().await(SOON).orElseThrow();
-        writer.cluster("news").publish("kept").stored().await(SOON).orElseThrow();
+        assertThat(writer.ready().await(SOON)).isPresent();
+        assertThat(writer.cluster("news").publish("kept").stored().await(SOON)).isPresent();
         assertThat(store.load().packets()).hasSize(1);
         Absent absent = world.leave(writer);
         Peer again = world.restartWithoutState(absent);

@@ -72,7 +72,8 @@ class BothWorldsTest {
                 .query(
                         "{\"even\":true}",
                         answer -> note("peer-2", answer.payload().text()));
-        clusters.get(4).publish("left behind").stored().await(PATIENCE).orElseThrow();
+        assertThat(clusters.get(4).publish("left behind").stored().await(PATIENCE))
+                .isPresent();
         await(world, PEERS);
         // The publisher is gone when somebody comes who was away.
         peers.remove(4).close();
