@@ -375,6 +375,30 @@ await check('a cursor far outside the window takes hardly a frame, and is in its
   }, 10000)
 })
 
+await check('a cursor goes with the wheel, stays in a box that is scrolled, and speaks within the window', async () => {
+  const blog = await site({})
+  const [first] = await peers(1, 'blog', '--origin', blog.origin)
+  blog.files['/'] = ['text/html', `<!doctype html><div id="box" data-cursors style="height:200px;overflow:auto"><div style="height:900px"></div></div>
+    <script type="module" src="${first.origin}/-/cursors.js?room=box"></script>`]
+  const ann = await page(blog.origin), ben = await page(blog.origin)
+  await allSee([ann, ben], 2)
+  const isAt = (which, y) => until(`${which} at ${y}`, async () => (await ben.locator(which).count()) && Math.abs((await ben.locator(which).boundingBox()).y - y) < 2, 10000)
+  await ann.mouse.move(100, 100)
+  await isAt('.cursor:not(.away)', 100)
+  await ann.evaluate(() => box.scrollTo(0, 300))
+  await isAt('.cursor.away', 400)
+  await ben.evaluate(() => box.scrollTo(0, 250))
+  await isAt('.cursor:not(.away)', 150)
+  await ann.mouse.move(890, 630)
+  await ann.keyboard.type('/said in the very corner of the window')
+  await isAt('.cursor:has-text("window")', 630)
+  await until('all of it can be read', async () => {
+    const { x, y, width, height } = await ben.locator('.label').boundingBox()
+    return x + width <= 900 && y + height <= 640
+  }, 10000)
+  await ben.screenshot({ path: 'target/corner.png' })
+})
+
 await check('behind a proxy with TLS a page keeps to doors with TLS, and goes on where the browser forbids one', async () => {
   const pem = execFileSync('openssl', 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout -'.split(' '), { stdio: 'pipe' })
   const secure = to => proxy({ to, server: tls.createServer({ key: pem, cert: pem }), event: 'secureConnection' })

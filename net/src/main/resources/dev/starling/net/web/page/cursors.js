@@ -13,12 +13,15 @@ const LINE_CHARS_MAX = 300
 const PAGE_PIXELS_MIN = 4096
 /** So far a label may reach from its arrow, and a page be scrolled before its script hears of it. */
 const NEAR_PIXELS = 400
+const LABEL_LEFT = 14, LABEL_TOP = 17
 const STYLE = `
 :host { all: initial; position: fixed; inset: 0; contain: strict; pointer-events: none; z-index: 2147483000; font: 500 13px/1.35 system-ui, sans-serif; }
 .cursor { position: absolute; left: 0; top: 0; will-change: transform; contain: layout style; transition: opacity .25s; --colour: #0b7285; }
-.cursor.new { opacity: 0; }
+.cursor.new, .cursor.away { opacity: 0; }
 svg { display: block; width: 18px; height: 22px; fill: var(--colour); stroke: #fff; stroke-width: 1.5; filter: drop-shadow(0 1px 2px rgb(0 0 0 / .35)); }
-.label { position: absolute; left: 14px; top: 17px; max-width: 260px; width: max-content; padding: 3px 9px; border-radius: 4px 12px 12px 12px; background: var(--colour); color: #fff; box-shadow: 0 1px 4px rgb(0 0 0 / .25); overflow-wrap: anywhere; white-space: pre-wrap; }
+.label { position: absolute; left: ${LABEL_LEFT}px; top: ${LABEL_TOP}px; max-width: 260px; width: max-content; padding: 3px 9px; border-radius: 4px 12px 12px 12px; background: var(--colour); color: #fff; box-shadow: 0 1px 4px rgb(0 0 0 / .25); overflow-wrap: anywhere; white-space: pre-wrap; }
+.label.before { left: auto; right: 18px; }
+.label.above { top: auto; bottom: 24px; }
 .label.says { font-size: 14px; padding: 6px 11px; }
 .label small { display: block; font-size: 11px; opacity: .85; }
 .label.says small:empty { display: none; }
@@ -43,7 +46,11 @@ export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(short(state?.user?.colo
 const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
 /** The box of <html> may be much less than the page. Short pages count as equally high, so that no window's height moves a cursor. */
 const boxOf = area => {
-  if (area !== document.documentElement) return area.getBoundingClientRect()
+  if (area !== document.documentElement) {
+    const box = area.getBoundingClientRect(), { scrollWidth: width, scrollHeight: height } = area
+    const scrolls = (width > area.clientWidth || height > area.clientHeight) && /auto|scroll/.test(getComputedStyle(area).overflow)
+    return scrolls ? { left: box.left - area.scrollLeft, top: box.top - area.scrollTop, width, height, shown: box } : box
+  }
   const { scrollWidth, scrollHeight } = document.scrollingElement ?? area
   return { left: -scrollX, top: -scrollY, width: scrollWidth, height: Math.max(scrollHeight, PAGE_PIXELS_MIN) }
 }
@@ -70,6 +77,8 @@ class Cursor {
   at = null
   target = null
   #transform = ''
+  /** How far the label goes from the arrow's tip; measured with the next frame. */
+  #reach = null
   /** Whether it was drawn where it may be seen. */
   #near = true
   constructor(layer) {
@@ -95,6 +104,7 @@ class Cursor {
     this.who.textContent = says ? nameOf(state) : ''
     this.text.textContent = says || nameOf(state)
     this.label.classList.toggle('says', says !== '')
+    this.#reach = null
   }
   goesTo([area, x, y]) {
     this.target = { area, x, y }
@@ -122,6 +132,11 @@ class Cursor {
     this.#near = isNear(view, this.at)
     // On whole pixels of the screen: between them its name would blur.
     const [x, y] = inWindow(view, this.at).map(length => Math.round(length * view.density) / view.density)
+    const shown = view.boxes[this.at.area]?.shown
+    this.box.classList.toggle('away', Boolean(shown) && Math.min(x - shown.left, shown.right - x, y - shown.top, shown.bottom - y) < 0)
+    const [right, down] = (this.#reach ??= [this.label.offsetWidth + LABEL_LEFT, this.label.offsetHeight + LABEL_TOP])
+    this.label.classList.toggle('before', x <= view.width && x + right > view.width && x > view.width / 2)
+    this.label.classList.toggle('above', y <= view.height && y + down > view.height && y > view.height / 2)
     const transform = `translate(${x}px, ${y}px)`
     if (transform !== this.#transform) this.box.style.transform = this.#transform = transform
   }
@@ -137,7 +152,7 @@ export function showCursors(room, { heard = true } = {}) {
   document.documentElement.append(host)
   const cursors = new Map()
   const glimpses = new Map()
-  const pointer = { x: innerWidth / 2, y: innerHeight / 2 }
+  const pointer = { x: innerWidth / 2, y: innerHeight / 2, hovers: false }
   let frame = 0, lastMs = 0, view = null
 
   const draw = now => {
@@ -186,13 +201,19 @@ export function showCursors(room, { heard = true } = {}) {
     }
     soon()
   })
-  addEventListener('scroll', soon, { passive: true, capture: true })
-  addEventListener('resize', soon)
-  addEventListener('pointermove', event => {
-    pointer.x = event.clientX
-    pointer.y = event.clientY
+  const tell = () => {
     const [area, x, y] = place(pointer.x, pointer.y)
     room.glimpse(area, x >> 8, x & 255, y >> 8, y & 255)
+  }
+  addEventListener('scroll', () => {
+    // The page moves beneath a mouse, and with a finger.
+    if (pointer.hovers) tell()
+    soon()
+  }, { passive: true, capture: true })
+  addEventListener('resize', soon)
+  addEventListener('pointermove', event => {
+    Object.assign(pointer, { x: event.clientX, y: event.clientY, hovers: event.pointerType !== 'touch' })
+    tell()
   }, { passive: true })
 
   // ---- saying something
