@@ -87,7 +87,9 @@ final class Fellows {
         if (whole.isEmpty()) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has told no address");
         }
-        Connection connection = peer.connect(whole, CONNECTED_WITHIN);
+        Connection connection = DirectWay.after(peer, peer.connect(whole, CONNECTED_WITHIN))
+                .orElseThrow(
+                        () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay"));
         try (Stream stream = connection.open(PROTOCOL)) {
             stream.timeout(ANSWERED_WITHIN);
             stream.write(ByteBuffer.allocate(Taking.ID_BYTES + Integer.BYTES)

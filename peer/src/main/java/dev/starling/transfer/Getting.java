@@ -222,6 +222,9 @@ public final class Getting implements AutoCloseable {
 
     private void use(Pipe pipe) {
         inUse = pipe;
+        if (!pipe.way().equals(way) && !pipe.way().equals(Pipe.DIRECTLY)) {
+            options.notes().accept("no direct way; it comes " + pipe.way());
+        }
         way = pipe.way();
         if (closed) {
             pipe.abort();
@@ -231,7 +234,7 @@ public final class Getting implements AutoCloseable {
     // ---- from Starling
 
     private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
-        Taking made = new Taking(host, transfers.fellows(), store, ThisMachine.meetingAt(options.server()));
+        Taking made = new Taking(host, transfers.fellows(), store, options);
         taking = made;
         Pipe pipe = first(transit, met, partner);
         onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
@@ -313,7 +316,12 @@ public final class Getting implements AutoCloseable {
     }
 
     private Pipe stream(Partner partner, Duration within) {
-        Connection connection = transfers.peer().connect(partner.addresses(), within);
+        Connection first = transfers.peer().connect(partner.addresses(), within);
+        Connection connection = DirectWay.after(transfers.peer(), first).orElse(first);
+        if (connection.limit().isPresent()) {
+            throw new PeerException(
+                    PeerException.Code.UNREACHABLE, "the sender is reached only by a relay that carries little");
+        }
         return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
 

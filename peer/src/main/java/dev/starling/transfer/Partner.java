@@ -1,12 +1,14 @@
 package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
 
     private static final long VERSION = 1;
     private static final int ADDRESSES_MAX = 20;
+    private static final int RELAYS_MAX = 4;
 
     /** What we say of ourselves, in the message that others ignore. */
     static Map<String, @Nullable Object> own(ProtocolHost host, boolean gives) {
@@ -29,11 +32,18 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
         told.put("peer", host.identity().peerId().toString());
         told.put(
                 "addresses",
-                host.addresses().stream()
-                        .limit(ADDRESSES_MAX)
-                        .map(Multiaddr::toString)
-                        .toList());
+                addresses(host).limit(ADDRESSES_MAX).map(Multiaddr::toString).toList());
         return Map.of(NAME, told);
+    }
+
+    /** A host that listens takes a place with each peer to begin with that relays. One that has just been opened has none yet, but will by the time it is called. */
+    private static Stream<Multiaddr> addresses(ProtocolHost host) {
+        List<Multiaddr> own = host.addresses();
+        Stream<Multiaddr> relayed = host.bootstrap().stream()
+                .filter(relay -> relay.peerId().isPresent() && !relay.has(MultiaddrProtocol.P2P_CIRCUIT))
+                .limit(own.isEmpty() ? 0 : RELAYS_MAX)
+                .map(relay -> relay.encapsulate(Multiaddr.parse("/p2p-circuit")));
+        return Stream.concat(relayed, own.stream()).distinct();
     }
 
     static Optional<Partner> of(Map<?, ?> versions) {

@@ -4,6 +4,9 @@ import dev.starling.peer.PeerException;
 
 /** A byte stream with the other side, whoever carries it. One thread reads while others write. Fails as {@link dev.starling.peer.Stream} does. */
 interface Pipe extends AutoCloseable {
+    /** The {@link #way} where nobody else carries it. */
+    String DIRECTLY = "directly";
+
     /** Waits for bytes: at least one, or −1 at the end. */
     int read(byte[] into, int offset, int length);
 

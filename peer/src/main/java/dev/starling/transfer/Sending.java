@@ -158,7 +158,10 @@ public final class Sending implements AutoCloseable {
             case News.CutOff gone -> counts.stuck = true;
             case News.Finished done -> {
                 counts.taking--;
-                finished.incrementAndGet();
+                int served = finished.incrementAndGet();
+                if (served < options.receivers()) {
+                    options.notes().accept("it has arrived at " + served + " of " + options.receivers());
+                }
             }
             case News.Refused(PeerException why) -> {
                 counts.asked = Math.max(0, counts.asked - 1);

@@ -28,6 +28,6 @@ record StreamPipe(Stream stream) implements Pipe {
     @Override
     public String way() {
         Connection connection = stream.connection();
-        return connection.relayed() ? "by way of a relay" : "directly";
+        return connection.relayed() ? "by way of a relay" : DIRECTLY;
     }
 }

@@ -24,13 +24,15 @@ final class Taking {
     private final ProtocolHost host;
     private final Fellows fellows;
     private final Store store;
+    private final TransferOptions options;
     private final ThisMachine machine;
     private final AtomicInteger has = new AtomicInteger();
     private volatile int pieces;
     private volatile int kept;
 
-    Taking(ProtocolHost host, Fellows fellows, Store store, ThisMachine machine) {
-        this.machine = machine;
+    Taking(ProtocolHost host, Fellows fellows, Store store, TransferOptions options) {
+        this.options = options;
+        machine = ThisMachine.meetingAt(options.server());
         this.host = host;
         this.fellows = fellows;
         this.store = store;
@@ -78,6 +80,9 @@ final class Taking {
             BitSet right = Wire.bits(wire.read(Wire.CONFIRMED).rest(), pieces);
             kept = right.cardinality();
             has.set(kept);
+            if (kept > 0) {
+                options.notes().accept("going on from " + 100 * kept / pieces + " %");
+            }
             Fellows.Held held = fellows.hold(id, listing, part, right);
             try {
                 take(wire, listing, part, held);

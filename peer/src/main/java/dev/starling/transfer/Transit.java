@@ -68,7 +68,8 @@ final class Transit implements AutoCloseable {
         if (options.listens()) {
             for (String any : List.of("/ip4/0.0.0.0/tcp/0", "/ip6/::/tcp/0")) {
                 try {
-                    listenings.add(host.listenPlainly(Multiaddr.parse(any), link -> accepted(link, "directly", false)));
+                    listenings.add(
+                            host.listenPlainly(Multiaddr.parse(any), link -> accepted(link, Pipe.DIRECTLY, false)));
                 } catch (PeerException without) {
                     // Such as a machine without IPv6: the other one is enough, and dialing is left.
                 }
@@ -198,7 +199,7 @@ final class Transit implements AutoCloseable {
         if (!relayed) {
             hasReached = true;
         }
-        return accepted(link, relayed ? BY_RELAY + place : "directly", relayed);
+        return accepted(link, relayed ? BY_RELAY + place : Pipe.DIRECTLY, relayed);
     }
 
     /** Whether a connection of ours got through to a place of the other side's own. */

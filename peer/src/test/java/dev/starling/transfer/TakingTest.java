@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import java.lang.reflect.Proxy;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -41,7 +40,7 @@ class TakingTest {
             sender.write(Wire.PIECE, Integer.parseInt(parts[0]), new byte[Integer.parseInt(parts[1])]);
         }
         sender.write(Wire.END, new byte[0]);
-        new Taking(null, new Fellows(null), store, ThisMachine.meetingAt(URI.create("ws://mailbox.example")))
+        new Taking(null, new Fellows(null), store, new TransferOptions())
                 .from(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
     }
 

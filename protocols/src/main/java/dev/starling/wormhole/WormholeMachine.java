@@ -351,7 +351,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private void error(String error, Env<? super WormholeOutput> env) {
         if (error.equals("crowded") || error.equals("reclaimed")) {
             crowdedSinceNs = Math.min(crowdedSinceNs, env.nowNs());
-            if (mailbox == null && (plan.again() || plan.expects()) && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
+            if (mailbox == null && plan.code().isPresent() && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
                 // Two others are there just now, and will leave.
                 if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
                     crowdTold = true;

@@ -92,6 +92,9 @@ public interface ProtocolHost {
      */
     boolean beginsWith(PeerId peer);
 
+    /** The addresses to begin with, as they were given. */
+    List<Multiaddr> bootstrap();
+
     /** Whether this host has dialed an address from a port on which it listens, as far as it remembers: some routers let in just those. */
     boolean hasApproached(IpAddress ip);
 

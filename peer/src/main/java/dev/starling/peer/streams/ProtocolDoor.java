@@ -87,6 +87,11 @@ record ProtocolDoor(
     }
 
     @Override
+    public List<Multiaddr> bootstrap() {
+        return host.bootstrap();
+    }
+
+    @Override
     public boolean hasApproached(IpAddress ip) {
         return links.hasApproached(ip);
     }

@@ -451,4 +451,8 @@ public final class StreamHost implements AutoCloseable {
     void connectionsChanged() {
         changed.signal();
     }
+
+    List<Multiaddr> bootstrap() {
+        return options.set().streamBootstrap();
+    }
 }

@@ -116,8 +116,13 @@ public final class SimLinkDriver implements LinkDriver {
         return ownPort(to);
     }
 
+    /** The first one, as with sockets: that is where others have seen us. */
     private int ownPort(TcpAddress to) {
-        return listening.stream().mapToInt(one -> one.port(to.over())).max().orElse(0);
+        return listening.stream()
+                .mapToInt(one -> one.port(to.over()))
+                .filter(port -> port != 0)
+                .findFirst()
+                .orElse(0);
     }
 
     public LinkCounts counts() {
