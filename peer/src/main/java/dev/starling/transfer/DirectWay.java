@@ -8,20 +8,20 @@ import java.util.Optional;
 
 /** A stream stays on the connection where it was opened, so a file waits until its two ends have got through their routers. */
 final class DirectWay {
-    /** Over before the plain connection takes its relay. */
-    private static final Duration WITHIN = Duration.ofSeconds(6);
+    /** Enough to find the port of a symmetric NAT. */
+    static final Duration WITHIN = Duration.ofSeconds(6);
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
     private DirectWay() {}
 
     /** The connection itself, or the direct one that follows a relayed one; empty where none does. */
-    static Optional<Connection> after(Peer peer, Connection first) {
+    static Optional<Connection> after(Peer peer, Connection first, Duration within) {
         Optional<Connection> direct = first.relayed() ? Optional.empty() : Optional.of(first);
-        for (long left = WITHIN.dividedBy(LOOK_EVERY); direct.isEmpty() && left > 0; left--) {
+        for (long left = within.dividedBy(LOOK_EVERY); direct.isEmpty() && left > 0; left--) {
             ProtocolHost.of(peer).pending().await(LOOK_EVERY);
             direct = peer.connections().stream()
-                    .filter(other -> other.remote().equals(first.remote()) && !other.relayed())
+                    .filter(other -> other.remote().equals(first.remote()) && !other.relayed() && other.isOpen())
                     .findFirst();
         }
         return direct;

@@ -87,7 +87,7 @@ final class Fellows {
         if (whole.isEmpty()) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has told no address");
         }
-        Connection connection = DirectWay.after(peer, peer.connect(whole, CONNECTED_WITHIN))
+        Connection connection = DirectWay.after(peer, peer.connect(whole, CONNECTED_WITHIN), DirectWay.WITHIN)
                 .orElseThrow(
                         () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay"));
         try (Stream stream = connection.open(PROTOCOL)) {

@@ -50,6 +50,9 @@ final class Flock {
         /** On their way from others. */
         private final Map<Integer, Member> fetching = new HashMap<>();
 
+        /** Asked of others in vain: each further one who is tried may take as long. */
+        private final BitSet missed = new BitSet();
+
         private final Set<Member> unreachable = new HashSet<>();
         private int giving;
         /** Since when it has everything. */
@@ -153,6 +156,7 @@ final class Flock {
                 return;
             }
             done(member, piece);
+            member.missed.set(piece);
             members.stream()
                     .filter(other -> other.peer.equals(Optional.of(from)))
                     .forEach(member.unreachable::add);
@@ -209,6 +213,11 @@ final class Flock {
             members.remove(member);
             completed++;
             return new Step.Complete();
+        }
+        int missed = member.missed.nextSetBit(0);
+        if (missed >= 0) {
+            member.missed.clear(missed);
+            return give(member, missed);
         }
         if (member.fetching.size() < FETCHING_MAX) {
             Step step = elsewhere(member);

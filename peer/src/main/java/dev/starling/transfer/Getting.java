@@ -33,6 +33,9 @@ public final class Getting implements AutoCloseable {
 
     private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
+    /** So much the usual relay of libp2p carries, and sooner than a direct way is found. */
+    private static final int LITTLE_BYTES = 64 << 10;
+
     private static final int BLOCK_BYTES = 256 << 10;
 
     private final Transfers transfers;
@@ -68,7 +71,9 @@ public final class Getting implements AutoCloseable {
 
     private Meeting meet(boolean again) {
         return new Meeting(
-                host, options.server(), new WormholePlan(Optional.of(code), 2, true, again, Partner.own(host, false)));
+                host,
+                options.server(),
+                new WormholePlan(Optional.of(code), 2, true, again, /* shared= */ true, Partner.own(host, false)));
     }
 
     /** The sender, and nobody else who waits for him. */
@@ -256,7 +261,10 @@ public final class Getting implements AutoCloseable {
                 }
                 attempt = made.has() > before ? 1 : attempt;
                 options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
+                // Routers that were got through once may not be again; the code is left then.
+                onlyByCode = pipe instanceof StreamPipe;
                 pipe = again(partner, broken);
+                onlyByCode = false;
             }
         }
     }
@@ -283,8 +291,12 @@ public final class Getting implements AutoCloseable {
                 next = Optional.of(attempts.next());
             }
             if (next.get().pipe().isEmpty()) {
-                options.notes().accept(next.get().failed().orElseThrow().getMessage() + "; trying another way");
-                next = Optional.of(attempts.next());
+                String why = next.get().failed().orElseThrow().getMessage();
+                options.notes().accept(why + "; trying another way");
+                Attempt last = attempts.next();
+                next = Optional.of(new Attempt(
+                        last.pipe(),
+                        last.failed().map(too -> new PeerException(too.code(), too.getMessage() + "; " + why, too))));
             }
         }
         transit.close();
@@ -317,7 +329,13 @@ public final class Getting implements AutoCloseable {
 
     private Pipe stream(Partner partner, Duration within) {
         Connection first = transfers.peer().connect(partner.addresses(), within);
-        Connection connection = DirectWay.after(transfers.peer(), first).orElse(first);
+        if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= LITTLE_BYTES) {
+            return new StreamPipe(first.open(Transfers.PROTOCOL));
+        }
+        // A relay that is named for files has its turn meanwhile.
+        boolean named = options.relay().isPresent() || !talk.theirs().relays().isEmpty();
+        Connection connection = DirectWay.after(transfers.peer(), first, DirectWay.WITHIN.multipliedBy(named ? 2 : 1))
+                .orElse(first);
         if (connection.limit().isPresent()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE, "the sender is reached only by a relay that carries little");

@@ -200,7 +200,8 @@ public final class Sending implements AutoCloseable {
 
     private void begin(boolean again) {
         Optional<Code> known = code.isDone() ? code.await(Duration.ZERO) : options.code();
-        WormholePlan plan = new WormholePlan(known, options.words(), false, again, Partner.own(host, true));
+        WormholePlan plan = new WormholePlan(
+                known, options.words(), false, again, options.receivers() > 1, Partner.own(host, true));
         SendingSession session = new SendingSession(transfers, gift, giving, options, plan, news, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);

@@ -30,6 +30,15 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     /** So long others may be using the code before it counts as spent. */
     private static final long CROWDED_NS_MAX = 120 * SECOND;
 
+    /** Those who were turned away come back within half the time that they have waited, and this at most. */
+    private static final long SCATTER_NS_MAX = 8 * SECOND;
+    /**
+     * Where a third comes between the second's claim and his entering, magic-wormhole's server lets nobody in any more. Who waits there learns that
+     * only by coming anew.
+     */
+    private static final long FIRST_CHECK_NS = 3 * SECOND;
+
+    private static final long CHECK_NS_MAX = 30 * SECOND;
     /** What the program calls itself to the server. */
     private static final List<Object> CLIENT = List.of("starling", "0.1");
 
@@ -49,6 +58,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private boolean over;
     private boolean crowdTold;
     private long waitNs = FIRST_WAIT_NS;
+    private long checkNs = FIRST_CHECK_NS;
     private long deadlineNs = Env.NEVER;
     private long takenSinceNs = Env.NEVER;
     private long freeSinceNs = Env.NEVER;
@@ -64,7 +74,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     @Override
     public long deadlineNs() {
-        return deadlineNs;
+        return over ? Env.NEVER : deadlineNs;
     }
 
     @Override
@@ -115,7 +125,23 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             env.out(new WormholeOutput.Connect());
         } else if (welcomed && mailbox == null) {
             ask("list", Map.of(), env);
+        } else if (welcomed && !closing && talk != null && !talk.isAgreed()) {
+            checkNs = Math.min(CHECK_NS_MAX, checkNs * 3 / 2);
+            connected = false;
+            welcomed = false;
+            env.out(new WormholeOutput.Disconnect());
+            env.out(new WormholeOutput.Connect());
         }
+    }
+
+    private void checkLater(Env<? super WormholeOutput> env) {
+        deadlineNs = plan.shared() ? env.nowNs() + checkNs : Env.NEVER;
+    }
+
+    private long scatterNs(Env<? super WormholeOutput> env) {
+        return plan.expects() && crowdedSinceNs != Env.NEVER
+                ? env.random().nextLong(1 + Math.min(SCATTER_NS_MAX, (env.nowNs() - crowdedSinceNs) / 2))
+                : 0;
     }
 
     private void ask(String type, Map<String, ?> fields, Env<? super WormholeOutput> env) {
@@ -261,7 +287,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             freeSinceNs = Math.min(freeSinceNs, env.nowNs());
             if (others && env.nowNs() - freeSinceNs < 2 * TAKEN_NS_MAX) {
                 // The sender is about to come back: whoever is there before him meets others who wait.
-                deadlineNs = env.nowNs() + LOOK_NS;
+                deadlineNs = env.nowNs() + LOOK_NS + scatterNs(env);
                 return;
             }
             env.out(new WormholeOutput.NobodyYet());
@@ -302,6 +328,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private void enter(String where, Env<? super WormholeOutput> env) {
         ask("open", Map.of("mailbox", where), env);
+        checkLater(env);
         Conversation present = talk;
         if (present != null) {
             present.again();
@@ -333,6 +360,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         }
         if (!released) {
             released = true;
+            checkLater(env);
             ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
         }
         Optional<WormholeFailure> wrong = present.received(by, phase, body, env);
@@ -351,7 +379,11 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private void error(String error, Env<? super WormholeOutput> env) {
         if (error.equals("crowded") || error.equals("reclaimed")) {
             crowdedSinceNs = Math.min(crowdedSinceNs, env.nowNs());
-            if (mailbox == null && plan.code().isPresent() && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
+            // Never once the other side has spoken: he, or the server, would have another guess at the code.
+            if (!released
+                    && code.isPresent()
+                    && (plan.code().isPresent() || plan.shared())
+                    && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
                 // Two others are there just now, and will leave.
                 if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
                     crowdTold = true;
@@ -359,9 +391,15 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                             new WormholeOutput.Notice(
                                     "two others hold this code; waiting. Where a sender was killed while he waited, a new code is needed"));
                 }
+                // magic-wormhole's server counts a claim that it refuses, and the place would never be free again.
+                ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+                mailbox = null;
+                talk = null;
+                checkNs = FIRST_CHECK_NS;
                 side = newSide(env);
                 env.out(new WormholeOutput.Disconnect());
                 disconnected(error, env);
+                deadlineNs += scatterNs(env);
                 return;
             }
             fail(WormholeFailure.CROWDED, "more than two have used this code; make a new one", env);

@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param words of a new code
  * @param expects whether somebody should be waiting already, as the sender is for whoever receives: tells where nobody does
  * @param again whether the code has been used before: whoever gives waits until its place is free, and whoever expects somebody until it is not
+ * @param shared whether several may come for the code at one moment
  * @param versions what the application says of itself
  */
 public record WormholePlan(
-        Optional<Code> code, int words, boolean expects, boolean again, Map<String, @Nullable Object> versions) {
+        Optional<Code> code,
+        int words,
+        boolean expects,
+        boolean again,
+        boolean shared,
+        Map<String, @Nullable Object> versions) {
     private static final int WORDS_MAX = 16;
 
     /** Checks what can be checked before it is tried. */

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two sides, or more, and a server between them. */
 class WormholeMachineTest {
+    private static final WormholeInput CROWDED =
+            new WormholeInput.Received("{\"type\":\"error\",\"error\":\"crowded\"}");
     private static final long STEP_NS = 10_000_000L;
 
     private MailboxServer server = new MailboxServer(MailboxLimits.DEFAULT, "be kind");
@@ -33,6 +35,7 @@ class WormholeMachineTest {
         final WormholeMachine machine;
         final List<WormholeOutput> told = new ArrayList<>();
         final List<Runnable> later = new ArrayList<>();
+        final List<String> said = new ArrayList<>();
         long visitor = -1;
 
         Side(WormholePlan plan) {
@@ -49,6 +52,7 @@ class WormholeMachineTest {
             switch (output) {
                 case WormholeOutput.Connect connect -> later.add(this::connect);
                 case WormholeOutput.Send(String text) -> {
+                    said.add(text);
                     long from = visitor;
                     later.add(() -> toServer(new MailboxInput.Said(from, text)));
                 }
@@ -123,11 +127,11 @@ class WormholeMachineTest {
     }
 
     private static WormholePlan sender() {
-        return new WormholePlan(Optional.empty(), 2, false, false, Map.of("mine", 1L));
+        return new WormholePlan(Optional.empty(), 2, false, false, false, Map.of("mine", 1L));
     }
 
     private static WormholePlan receiver(Code code) {
-        return new WormholePlan(Optional.of(code), 2, true, false, Map.of());
+        return new WormholePlan(Optional.of(code), 2, true, false, true, Map.of());
     }
 
     private Side allocated() {
@@ -157,7 +161,7 @@ class WormholeMachineTest {
 
     @Test
     void who_uses_a_code_again_waits_for_a_server_that_is_away() {
-        Side again = new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, false, true, Map.of()));
+        Side again = new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, false, true, false, Map.of()));
         again.lose();
         run(5);
 
@@ -223,8 +227,8 @@ class WormholeMachineTest {
         Side receiver = new Side(receiver(new Code("7-crossover-clockwork")));
         run(1);
         assertThat(receiver.first(WormholeOutput.NobodyYet.class)).isPresent();
-        Side sender =
-                new Side(new WormholePlan(Optional.of(new Code("7-crossover-clockwork")), 2, false, false, Map.of()));
+        Side sender = new Side(
+                new WormholePlan(Optional.of(new Code("7-crossover-clockwork")), 2, false, false, false, Map.of()));
         run(1);
         assertThat(sender.first(WormholeOutput.Agreed.class)).isPresent();
     }
@@ -235,7 +239,7 @@ class WormholeMachineTest {
         Code code = code(sender);
         Side first = new Side(receiver(code));
         // At once, while the two still hold the number.
-        Side again = new Side(new WormholePlan(Optional.of(code), 2, false, true, Map.of()));
+        Side again = new Side(new WormholePlan(Optional.of(code), 2, false, true, false, Map.of()));
         run(3);
         assertThat(first.first(WormholeOutput.Agreed.class)).isPresent();
         Side second = new Side(receiver(code));
@@ -272,5 +276,36 @@ class WormholeMachineTest {
         List<WormholeOutput> told = new ArrayList<>();
         machine.handle(new WormholeInput.Disconnected("refused"), new TestEnv<>(0, told::add));
         assertThat(told).containsExactly(new WormholeOutput.Failed(WormholeFailure.UNREACHABLE, "refused"));
+    }
+
+    private Side sharing(boolean expects) {
+        return new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, expects, false, true, Map.of()));
+    }
+
+    @Test
+    void who_waits_for_several_claims_anew_and_gives_a_spoilt_place_up() {
+        Side sender = sharing(false);
+        run(4);
+        assertThat(sender.said).filteredOn(text -> text.contains("claim")).hasSize(2);
+
+        sender.give(CROWDED);
+        assertThat(sender.said.getLast()).contains("release");
+        Side receiver = sharing(true);
+        run(3);
+        assertThat(receiver.first(WormholeOutput.Agreed.class)).isPresent();
+
+        sender.said.clear();
+        run(40);
+        assertThat(sender.said).isEmpty();
+    }
+
+    @Test
+    void a_server_gets_no_second_guess_by_saying_that_it_is_crowded() {
+        Side sender = sharing(false);
+        sharing(true);
+        run(1);
+        sender.give(CROWDED);
+
+        assertThat(sender.first(WormholeOutput.Failed.class)).isPresent();
     }
 }

@@ -1,12 +1,14 @@
 package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.transfer.Getting;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.Sending;
 import dev.starling.transfer.TransferOptions;
@@ -30,8 +32,9 @@ class TransfersBehindRoutersTest {
     private final SimulatedWorld world = SimulatedWorld.seeded(5)
             .latency(Duration.ofMillis(10), Duration.ofMillis(30))
             .bandwidth(20_000_000, 1 << 20);
-    private final Film film = new Film();
+    private Film film = new Film();
     private final List<String> notes = new ArrayList<>();
+    private final List<Peer> peers = new ArrayList<>();
     private Peer seed;
 
     private void seed(boolean limited) {
@@ -47,10 +50,11 @@ class TransfersBehindRoutersTest {
     }
 
     private Transfers behind(NatKind router) {
-        return Transfers.on(world.nextNat(router)
+        peers.add(world.nextNat(router)
                 .peer(options -> options.srp(false)
                         .listen("/ip4/0.0.0.0/tcp/4001")
                         .bootstrap(seed.addresses().getFirst().toString())));
+        return Transfers.on(peers.getLast());
     }
 
     private void set(TransferOptions options) {
@@ -106,9 +110,10 @@ class TransfersBehindRoutersTest {
     @Test
     void receivers_do_not_burden_the_relay_with_what_the_sender_can_give() {
         seed(false);
-        pass(NatKind.OPEN, NatKind.SYM, NatKind.SYM, NatKind.SYM);
+        pass(NatKind.OPEN, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM);
 
-        assertThat(carried()).isLessThan(200_000);
+        assertThat(carried()).isLessThan(500_000);
+        assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(25));
     }
 
     @ParameterizedTest
@@ -122,5 +127,31 @@ class TransfersBehindRoutersTest {
                 .send(film, options -> set(options.receivers(2).code(code)))) {
             allGetIt(disks);
         }
+    }
+
+    @Test
+    void a_relay_that_carries_little_does_for_a_letter_and_is_named_as_the_reason_for_a_film() {
+        seed(true);
+        try (Sending sending = behind(NatKind.SYM).send(film, this::set);
+                Getting getting = behind(NatKind.SYM).get(sending.code(), this::set)) {
+            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("a relay that carries little");
+        }
+        film = new Film(64 << 10);
+        pass(NatKind.SYM, NatKind.SYM);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {30, 60})
+    void after_a_break_it_goes_on_by_a_stream_or_by_the_code(long seconds) {
+        seed(false);
+        try (Sending sending = behind(NatKind.PRC).send(film, this::set)) {
+            Disk disk = gets(NatKind.PRC, sending.code());
+            world.runUntil(() -> disk.present().cardinality() == 2, Duration.ofSeconds(20));
+            world.partition(List.of(List.of(seed, peers.getFirst()), List.of(peers.getLast())));
+            world.run(Duration.ofSeconds(seconds));
+            world.heal();
+            allGetIt(List.of(disk));
+        }
+        assertThat(notes).anyMatch(note -> note.startsWith("going on from"));
     }
 }

@@ -98,13 +98,13 @@ class Cursor {
     layer.append(this.box)
   }
   shows(state) {
-    const says = short(state.chat, LINE_CHARS_MAX)
+    const says = short(state.chat, LINE_CHARS_MAX), before = this.label.textContent
     this.box.style.setProperty('--colour', colourOf(state))
     // Text alone: what somebody calls himself or says is never read as HTML.
     this.who.textContent = says ? nameOf(state) : ''
     this.text.textContent = says || nameOf(state)
     this.label.classList.toggle('says', says !== '')
-    this.#reach = null
+    if (this.label.textContent !== before) this.#reach = null
   }
   goesTo([area, x, y]) {
     this.target = { area, x, y }
@@ -210,6 +210,7 @@ export function showCursors(room, { heard = true } = {}) {
     if (pointer.hovers) tell()
     soon()
   }, { passive: true, capture: true })
+  addEventListener('pointerout', event => { pointer.hovers &&= event.relatedTarget !== null })
   addEventListener('resize', soon)
   addEventListener('pointermove', event => {
     Object.assign(pointer, { x: event.clientX, y: event.clientY, hovers: event.pointerType !== 'touch' })
