@@ -1,5 +1,5 @@
 """The checks of ./run, and the other programs."""
-import filecmp, json, os, shutil, subprocess, sys, tempfile, threading, time, urllib.parse, urllib.request
+import filecmp, json, os, shutil, socket, subprocess, sys, tempfile, threading, time, urllib.parse, urllib.request
 import libtorrent
 
 STARLING = os.environ['STARLING']
@@ -167,6 +167,8 @@ class Aria2:
 class Transmission:
     name = 'transmission'
     program = 'transmission-daemon'
+    # Nodes of the table, as from its last run.
+    remembers = []
 
     def open(self, at, torrent, place, peer, seed):
         home = tempfile.mkdtemp(dir=folder)
@@ -175,6 +177,9 @@ class Transmission:
                 'bind-address-ipv4': at, 'peer-port': 50000, 'rpc-bind-address': at, 'rpc-whitelist-enabled': False,
                 'rpc-host-whitelist-enabled': False, 'lpd-enabled': False,
                 'port-forwarding-enabled': False, 'download-dir': place, 'ratio-limit-enabled': False}, file)
+        with open(f'{home}/dht.dat', 'wb') as file:
+            nodes = b''.join(socket.inet_aton(ip) + port.to_bytes(2, 'big') for ip, port in self.remembers)
+            file.write(libtorrent.bencode({'id': os.urandom(20), 'nodes': nodes}))
         start('transmission-daemon', '-f', '-g', home, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.remote = ['transmission-remote', f'{at}:9091']
         until('transmission answers', lambda: subprocess.run([*self.remote, '-l'], capture_output=True).returncode == 0)
@@ -306,6 +311,11 @@ def by_table(program):
         os.mkdir(f'{place}/ours')
         Starling('torrent', 'get', magnet, '--output', f'{place}/ours', '--host', '81.2.3.3', '--private', '--dht', '81.2.3.4:6881', '--dht-read-only').event('received')
         one = program()
+        if program is Transmission:
+            # It asks the table only once it knows nine nodes.
+            others = [(f'81.2.3.{5 + i % 4}', 7000 + i) for i in range(11)]
+            one.table = [libtorrent.session({**settings(*at), **ByTable.more}) for at in others]
+            one.remembers = [('81.2.3.4', 6881), *others]
         os.mkdir(f'{place}/theirs')
         one.open('81.2.3.1', magnet, f'{place}/theirs', None, False)
 
@@ -316,13 +326,12 @@ def by_table(program):
             time.sleep(1)
             return one.whole()
 
-        until(f'{one.name} has it', whole)
+        until(f'{one.name} has it', whole, 200)
         one.close()
     return body
 
 
-# Transmission asks the table only once it knows nine nodes.
-for program in ByTable, Aria2:
+for program in ByTable, Aria2, Transmission:
     check(f'Starling and {program.name} find a seed by the distributed table', by_table(program), program.program)
 
 tracker.process.terminate()
