@@ -31,7 +31,12 @@ public final class Getting implements AutoCloseable {
     /** So often somebody who was reached once is tried again, each time after a while. */
     private static final int ATTEMPTS = 15;
 
-    private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
+    /** So often in a row the code is used again though not one piece has come. */
+private static final int FRUITLESS_MAX = 2;
+/** Two who wait for the same sender meet each other again and again, ever less often. */
+private static final long ASIDE_S_MAX = 16;
+
+private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
     /** So much the usual relay of libp2p carries, and sooner than a direct way is found. */
     private static final int LITTLE_BYTES = 64 << 10;
@@ -55,7 +60,7 @@ public final class Getting implements AutoCloseable {
     /** Whether no stream of libp2p reaches the sender. */
     private boolean onlyByCode;
 
-    private volatile boolean closed;
+    private final Pending<Boolean> closed;
     private volatile long total;
     private volatile long done;
     private volatile String way = "";
@@ -65,6 +70,7 @@ public final class Getting implements AutoCloseable {
         this.options = options;
         host = transfers.host();
         this.code = code;
+closed = host.pending();
         meeting = meet(false);
         talk = new Talk(meeting, options, any -> {});
     }
@@ -73,19 +79,22 @@ public final class Getting implements AutoCloseable {
         return new Meeting(
                 host,
                 options.server(),
-                new WormholePlan(Optional.of(code), 2, true, again, /* shared= */ true, Partner.own(host, false)));
+                new WormholePlan(Optional.of(code), 2, true, again, /* shared= */ true, /* lasting= */ false, Partner.own(host, false)));
     }
 
     /** The sender, and nobody else who waits for him. */
     private Talk.Agreed sender() {
-        while (true) {
+for (long asideS = 0; ; asideS = Math.clamp(2 * asideS, 1, ASIDE_S_MAX)) {
             Talk.Agreed met = talk.agree();
             if (met.partner().isEmpty() || met.partner().get().gives()) {
                 return met;
-            }
-            meeting.close();
-            meeting = meet(true);
-            talk = new Talk(meeting, options, any -> {});
+}
+meeting.close();
+if (closed.await(Duration.ofSeconds(asideS)).isPresent()) {
+throw new PeerException(PeerException.Code.CLOSED, "the transfer was given up");
+}
+meeting = meet(true);
+talk = talk.at(meeting);
         }
     }
 
@@ -146,18 +155,22 @@ public final class Getting implements AutoCloseable {
             throw new PeerException(PeerException.Code.UNSUPPORTED, "a text is not taken: it is there already");
         }
         try {
-            while (true) {
-                Taking before = taking;
+int fruitless = 0;
+while (true) {
+Taking before = taking;
                 try {
                     String where = takeOfThisMeeting(files, store);
                     inUse = null;
                     return where;
                 } catch (PeerException broken) {
                     Taking last = taking;
-                    boolean moved = last != null && last != before && last.has() > last.kept();
-                    if (closed || !onlyByCode || !moved || !isWorthAnother(broken)) {
-                        throw broken;
-                    }
+                    if (last == null || last == before || last.pieces() == 0) {
+throw broken;
+}
+fruitless = last.has() > last.kept() ? 0 : fruitless + 1;
+if (!onlyByCode || fruitless > FRUITLESS_MAX || !isWorthAnother(broken)) {
+throw broken;
+}
                     meetAgain(broken);
                 }
             }
@@ -168,6 +181,8 @@ public final class Getting implements AutoCloseable {
 
     private String takeOfThisMeeting(Offered.Files files, Store store) {
         Talk.Agreed met = Objects.requireNonNull(agreed);
+// The person may have been asked for long.
+talk.check();
         try (Transit transit = new Transit(host, false, options)) {
             meeting.say(transit.hints().message());
             meeting.say(Offer.accepted(false));
@@ -189,8 +204,8 @@ public final class Getting implements AutoCloseable {
         options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
         meeting.close();
         meeting = meet(true);
-        talk = new Talk(meeting, options, any -> {});
-        Offered before = offer;
+        talk = talk.at(meeting);
+Offered before = offer;
         offer = null;
         Pending<Boolean> met = host.pending();
         host.apart("patience with the sender", () -> {
@@ -231,7 +246,7 @@ public final class Getting implements AutoCloseable {
             options.notes().accept("no direct way; it comes " + pipe.way());
         }
         way = pipe.way();
-        if (closed) {
+        if (closed.isDone()) {
             pipe.abort();
         }
     }
@@ -251,12 +266,14 @@ public final class Getting implements AutoCloseable {
                 // The sender talks on the way that this comes by, and on no other.
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
-                return made.from(pipe, files);
+                String where = made.from(pipe, files);
+meeting.say(Map.of(Talk.DONE, true));
+return where;
             } catch (PeerException broken) {
                 pipe.abort();
                 // The way that has worked is the one to try again.
                 onlyByCode |= calledUs && !(pipe instanceof StreamPipe) && made.has() > made.kept();
-                if (closed || !isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {
+                if (!isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {
                     throw broken;
                 }
                 attempt = made.has() > before ? 1 : attempt;
@@ -287,11 +304,13 @@ public final class Getting implements AutoCloseable {
             attempt(attempts, settled, "a way to the sender", () -> stream(partner, IN_THE_END));
             next = attempts.next(CONNECTED_WITHIN);
             if (next.isEmpty()) {
-                options.notes().accept("no way to the sender yet; still trying");
+                talk.check();
+options.notes().accept("no way to the sender yet; still trying");
                 next = Optional.of(attempts.next());
             }
             if (next.get().pipe().isEmpty()) {
-                String why = next.get().failed().orElseThrow().getMessage();
+                talk.check();
+String why = next.get().failed().orElseThrow().getMessage();
                 options.notes().accept(why + "; trying another way");
                 Attempt last = attempts.next();
                 next = Optional.of(new Attempt(
@@ -320,9 +339,9 @@ public final class Getting implements AutoCloseable {
         });
     }
 
-    private static boolean isWorthAnother(PeerException broken) {
+    private boolean isWorthAnother(PeerException broken) {
         return switch (broken.code()) {
-            case RESET, CLOSED, TIMEOUT, UNREACHABLE -> true;
+            case RESET, CLOSED, TIMEOUT, UNREACHABLE -> !closed.isDone() && !talk.hasGivenUp();
             default -> false;
         };
     }
@@ -393,8 +412,13 @@ public final class Getting implements AutoCloseable {
             byte[] last = Bytes.utf8(
                             Json.write(Map.of("ack", "ok", "sha256", hash.end().hex())))
                     .shared();
-            pipe.write(last, 0, last.length);
-            pipe.close();
+            try {
+pipe.write(last, 0, last.length);
+pipe.close();
+} catch (PeerException senderGone) {
+// It is in its place all the same.
+pipe.abort();
+}
             return where;
         }
     }
@@ -402,7 +426,7 @@ public final class Getting implements AutoCloseable {
     /** Gives up, unless it is done. */
     @Override
     public void close() {
-        closed = true;
+        closed.complete(true);
         Pipe present = inUse;
         if (present != null) {
             present.abort();

@@ -24,7 +24,10 @@ public final class Sending implements AutoCloseable {
     /** Whoever gets nothing for so long may have been cut off, and come back by the code before the connection is known to be dead. */
     private static final Duration MOVES_WITHIN = Duration.ofSeconds(3);
 
-    private static final Duration GOOD_BYE = Duration.ofSeconds(1);
+    /** Whoever was being asked when the code was spent has so long to answer. */
+private static final Duration LAST_ANSWER = Duration.ofMinutes(1);
+
+private static final Duration GOOD_BYE = Duration.ofSeconds(1);
 
     /** What the sessions tell. */
     sealed interface News {
@@ -93,7 +96,8 @@ public final class Sending implements AutoCloseable {
             failed = Optional.of(why);
         }
         closed = true;
-        sessions.forEach(failed.isPresent() ? SendingSession::giveUp : SendingSession::close);
+        String reason = failed.isPresent() ? "the sender has given up" : "somebody else has got it by this code";
+sessions.forEach(session -> session.giveUp(reason));
         if (gift instanceof Gift.Files(Contents contents)) {
             contents.close();
         }
@@ -122,7 +126,9 @@ public final class Sending implements AutoCloseable {
         while (finished.get() < options.receivers()) {
             PeerException spent = counts.spent;
             if (spent != null && counts.taking == 0) {
-                throw spent;
+                Duration within = sessions.stream().anyMatch(SendingSession::hasPartner) ? LAST_ANSWER : Duration.ZERO;
+hear(news.next(within).orElseThrow(() -> spent), counts);
+continue;
             }
             boolean room = counts.stuck || counts.taking + finished.get() < options.receivers();
             if (counts.open == 0 && counts.asked == 0 && room && spent == null) {
@@ -179,11 +185,14 @@ public final class Sending implements AutoCloseable {
                 if (why.code() == PeerException.Code.STORAGE) {
                     throw why;
                 }
-                options.notes().accept(why.getMessage() + "; the code still serves");
+                options.notes().accept(why.getMessage() + (counts.spent == null ? "; the code still serves" : ""));
             }
             case News.Failed(PeerException why) -> {
                 counts.open--;
                 counts.spent = why;
+if (sessions.stream().anyMatch(SendingSession::hasPartner)) {
+options.notes().accept(why.getMessage() + "; who has come already still gets it");
+}
             }
             case News.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the sending was given up");
         }
@@ -201,7 +210,7 @@ public final class Sending implements AutoCloseable {
     private void begin(boolean again) {
         Optional<Code> known = code.isDone() ? code.await(Duration.ZERO) : options.code();
         WormholePlan plan = new WormholePlan(
-                known, options.words(), false, again, options.receivers() > 1, Partner.own(host, true));
+                known, options.words(), false, again, options.receivers() > 1, giving != null, Partner.own(host, true));
         SendingSession session = new SendingSession(transfers, gift, giving, options, plan, news, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);

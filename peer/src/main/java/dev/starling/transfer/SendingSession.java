@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.core.Bytes;
 import dev.starling.document.wire.Json;
 import dev.starling.identity.Hashes;
@@ -25,7 +26,7 @@ final class SendingSession implements AutoCloseable {
 
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 256 << 10;
-    private static final String GIVEN_UP = "the sender has given up";
+    
 
     private final Transfers transfers;
     private final ProtocolHost host;
@@ -99,7 +100,12 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    boolean isOver() {
+    /** Whether somebody has come, and is not done. */
+boolean hasPartner() {
+return met && !over;
+}
+
+boolean isOver() {
         return over;
     }
 
@@ -124,7 +130,9 @@ final class SendingSession implements AutoCloseable {
             Talk.Agreed agreed = talk.agree();
             met = true;
             news.put(new Sending.News.Met());
-            news.put(serve(made, talk, agreed));
+            Sending.News end = serve(made, talk, agreed);
+over = true;
+news.put(end);
         } catch (PeerException failed) {
             news.put(new Sending.News.Failed(failed));
         } finally {
@@ -139,8 +147,8 @@ final class SendingSession implements AutoCloseable {
             return switch (gift) {
                 case Gift.Text(String text) -> {
                     made.say(new Offer.Text(text).message());
-                    talk.hear();
-                    news.put(new Sending.News.Wanted());
+                    awaitAnswer(talk);
+news.put(new Sending.News.Wanted());
                     yield new Sending.News.Finished();
                 }
                 case Gift.Files(Contents contents) -> files(made, talk, agreed, contents);
@@ -159,7 +167,7 @@ final class SendingSession implements AutoCloseable {
             made.say(transit.hints().message());
             Optional<Partner> partner = agreed.partner();
             if (partner.isPresent()) {
-                Arrivals arrivals = new Arrivals(partner.get(), transit);
+                Arrivals arrivals = new Arrivals(partner.get(), transit, talk);
                 Bytes ticket = Transfers.ticket(agreed.keys());
                 transfers.expect(partner.get().peer(), ticket, arrivals::serve);
                 try {
@@ -172,7 +180,11 @@ final class SendingSession implements AutoCloseable {
                     transfers.expectNot(partner.get().peer(), ticket);
                 }
             } else {
-                ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
+                contents.changed().map(Giving::changed).ifPresent(why -> {
+made.say(Offer.refused(String.valueOf(why.getMessage())));
+throw why;
+});
+ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
                 made.say(offer(contents.listing(), zip).message());
                 wanted(talk);
                 RecordPipe found = transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN);
@@ -188,12 +200,19 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    private void wanted(Talk talk) {
-        Map<?, ?> answer = talk.hear();
+    private static void awaitAnswer(Talk talk) {
+Map<?, ?> answer = talk.hear();
+if (answer.containsKey("offer")) {
+throw new PeerException(PeerException.Code.RESET, "the other side sends, too; one of the two has to get");
+}
         if (!(answer.get("answer") instanceof Map<?, ?>)) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the other side does not say whether it wants it");
         }
-        active = true;
+        }
+
+private void wanted(Talk talk) {
+awaitAnswer(talk);
+active = true;
         news.put(new Sending.News.Wanted());
     }
 
@@ -224,15 +243,23 @@ final class SendingSession implements AutoCloseable {
                 : (into, length) -> zip.read(into, 0, length);
         for (long sent = 0; sent < total; ) {
             int count = source.read(block, (int) Math.min(block.length, total - sent));
-            hash.update(block, 0, count);
+            if (sent + count == total) {
+// Who has the last byte takes the file for good.
+contents.changed().ifPresent(changed -> {
+throw Giving.changed(changed);
+});
+}
+hash.update(block, 0, count);
             pipe.write(block, 0, count);
             sent += count;
             done = sent;
         }
-        contents.changed().ifPresent(changed -> {
-            throw Giving.changed(changed);
-        });
-        Object answer = Json.parse(Bytes.wrap(pipe.record()).text());
+        Object answer;
+try {
+answer = Json.parse(Bytes.wrap(pipe.record()).text());
+} catch (MalformedUpdate wrong) {
+throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", wrong);
+}
         pipe.close();
         if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
             throw new PeerException(PeerException.Code.RESET, "the receiver does not say that it has everything");
@@ -267,10 +294,12 @@ final class SendingSession implements AutoCloseable {
     private final class Arrivals {
         private final Partner partner;
         private final Transit transit;
+private final Talk talk;
         private final AtomicBoolean busy = new AtomicBoolean();
         private final Letters<Visit> visits = new Letters<>(host);
 
-        Arrivals(Partner partner, Transit transit) {
+        Arrivals(Partner partner, Transit transit, Talk talk) {
+this.talk = talk;
             this.transit = transit;
             this.partner = partner;
         }
@@ -341,12 +370,20 @@ final class SendingSession implements AutoCloseable {
                         }
                     }
                 }
-                next = visits.next(here ? Letters.FOREVER : RETURNS_WITHIN);
+                next = here ? Optional.of(visits.next()) : awaitReturn();
             }
             throw gone.orElseThrow();
         }
 
-        private void plainly(Bytes ticket, Supplier<Pipe> way) {
+        private Optional<Visit> awaitReturn() {
+Optional<Visit> next = Optional.empty();
+for (long second = 0; next.isEmpty() && second < RETURNS_WITHIN.toSeconds(); second++) {
+next = talk.hear(Duration.ZERO).containsKey(Talk.DONE) ? Optional.of(new Visit.Served()) : visits.next(Duration.ofSeconds(1));
+}
+return next;
+}
+
+private void plainly(Bytes ticket, Supplier<Pipe> way) {
             Pipe found;
             try {
                 found = way.get();
@@ -372,10 +409,10 @@ final class SendingSession implements AutoCloseable {
     }
 
     /** Tells whoever is getting it that there is no more. */
-    void giveUp() {
+    void giveUp(String reason) {
         Meeting present = meeting;
-        if (present != null && met && !over) {
-            present.say(Offer.refused(GIVEN_UP));
+        if (present != null && hasPartner()) {
+            present.say(Offer.refused(reason));
             abandon();
         }
         close();

@@ -1,5 +1,7 @@
 package dev.starling.wormhole;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
@@ -39,7 +41,11 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long FIRST_CHECK_NS = 3 * SECOND;
 
     private static final long CHECK_NS_MAX = 30 * SECOND;
-    /** What the program calls itself to the server. */
+    /** Who has the other side's first word answers at once, unless he has gone or has guessed wrong. */
+private static final long CONFIRMED_NS_MAX = 60 * SECOND;
+/** Servers give out the numbers below this first, each to a stranger as soon as it is free. */
+private static final int LASTING_FROM = 1_000;
+/** What the program calls itself to the server. */
     private static final List<Object> CLIENT = List.of("starling", "0.1");
 
     private final WormholePlan plan;
@@ -63,6 +69,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private long takenSinceNs = Env.NEVER;
     private long freeSinceNs = Env.NEVER;
     private long crowdedSinceNs = Env.NEVER;
+private long confirmedByNs = Env.NEVER;
     /** What was said before there was anybody to seal it for. */
     private final List<Map<String, @Nullable Object>> early = new ArrayList<>();
 
@@ -74,7 +81,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     @Override
     public long deadlineNs() {
-        return over ? Env.NEVER : deadlineNs;
+        return over ? Env.NEVER : Math.min(deadlineNs, confirmedByNs);
     }
 
     @Override
@@ -117,7 +124,11 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     }
 
     private void tick(Env<? super WormholeOutput> env) {
-        if (env.nowNs() < deadlineNs) {
+        if (env.nowNs() >= confirmedByNs) {
+fail(WormholeFailure.DESERTED, "somebody has begun with this code and has not answered for a minute; it is spent, make a new one", env);
+return;
+}
+if (env.nowNs() < deadlineNs) {
             return;
         }
         deadlineNs = Env.NEVER;
@@ -125,7 +136,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             env.out(new WormholeOutput.Connect());
         } else if (welcomed && mailbox == null) {
             ask("list", Map.of(), env);
-        } else if (welcomed && !closing && talk != null && !talk.isAgreed()) {
+        } else if (welcomed && !closing && !released) {
             checkNs = Math.min(CHECK_NS_MAX, checkNs * 3 / 2);
             connected = false;
             welcomed = false;
@@ -135,11 +146,12 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     }
 
     private void checkLater(Env<? super WormholeOutput> env) {
-        deadlineNs = plan.shared() ? env.nowNs() + checkNs : Env.NEVER;
+        boolean checks = !released && (plan.shared() || plan.lasting());
+deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : Env.NEVER;
     }
 
     private long scatterNs(Env<? super WormholeOutput> env) {
-        return plan.expects() && crowdedSinceNs != Env.NEVER
+        return crowdedSinceNs != Env.NEVER
                 ? env.random().nextLong(1 + Math.min(SCATTER_NS_MAX, (env.nowNs() - crowdedSinceNs) / 2))
                 : 0;
     }
@@ -207,7 +219,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             return;
         }
         if (told.get("motd") instanceof String notice && !known) {
-            env.out(new WormholeOutput.Notice(notice));
+            env.out(new WormholeOutput.Notice("the mailbox server says: " + notice));
         }
         if (told.get("permission-required") instanceof Map<?, ?> wanted && !permitted(wanted, env)) {
             return;
@@ -256,7 +268,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             env.out(new WormholeOutput.Disconnect());
             env.out(new WormholeOutput.Closed());
         } else if (code.isEmpty()) {
-            ask("allocate", Map.of(), env);
+            ask(plan.lasting() ? "list" : "allocate", Map.of(), env);
         } else if (plan.again() || plan.expects()) {
             ask("list", Map.of(), env);
         } else {
@@ -269,12 +281,19 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     }
 
     private void nameplates(Map<?, ?> message, Env<? super WormholeOutput> env) {
-        if (mailbox != null || code.isEmpty()) {
-            return;
-        }
-        String ours = code.get().nameplate();
-        boolean taken = message.get("nameplates") instanceof List<?> all
-                && all.stream().anyMatch(one -> one instanceof Map<?, ?> plate && ours.equals(plate.get("id")));
+        if (mailbox != null) {
+return;
+}
+Set<String> listed = listed(message);
+if (code.isEmpty()) {
+int number = env.random().nextInt(LASTING_FROM, 10 * LASTING_FROM);
+while (listed.contains(String.valueOf(number))) {
+number++;
+}
+name(String.valueOf(number), env);
+return;
+}
+boolean taken = listed.contains(code.get().nameplate());
         if (plan.again() && taken && !plan.expects()) {
             takenSinceNs = Math.min(takenSinceNs, env.nowNs());
             if (env.nowNs() - takenSinceNs < TAKEN_NS_MAX) {
@@ -287,7 +306,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             freeSinceNs = Math.min(freeSinceNs, env.nowNs());
             if (others && env.nowNs() - freeSinceNs < 2 * TAKEN_NS_MAX) {
                 // The sender is about to come back: whoever is there before him meets others who wait.
-                deadlineNs = env.nowNs() + LOOK_NS + scatterNs(env);
+                deadlineNs = env.nowNs() + Math.max(LOOK_NS, (env.nowNs() - freeSinceNs) / 2) + scatterNs(env);
                 return;
             }
             env.out(new WormholeOutput.NobodyYet());
@@ -296,12 +315,26 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         claim(env);
     }
 
-    private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
+    private static Set<String> listed(Map<?, ?> message) {
+Set<String> numbers = new HashSet<>();
+if (message.get("nameplates") instanceof List<?> all) {
+for (Object one : all) {
+if (one instanceof Map<?, ?> plate && plate.get("id") instanceof String number) {
+numbers.add(number);
+}}}
+return numbers;
+}
+
+private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
         if (!(message.get("nameplate") instanceof String nameplate) || !Code.isValid(nameplate)) {
             fail(WormholeFailure.NONSENSE, "the mailbox server has given a place that is no number", env);
             return;
         }
-        byte[] words = new byte[plan.words()];
+        name(nameplate, env);
+}
+
+private void name(String nameplate, Env<? super WormholeOutput> env) {
+byte[] words = new byte[plan.words()];
         env.random().nextBytes(words);
         Code made = Code.at(nameplate, words);
         code = Optional.of(made);
@@ -355,16 +388,21 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             return;
         }
         if (by.equals(side)) {
-            present.confirmed(phase);
+            crowdedSinceNs = Env.NEVER;
+present.confirmed(phase);
             return;
         }
         if (!released) {
             released = true;
-            checkLater(env);
+deadlineNs = Env.NEVER;
+confirmedByNs = env.nowNs() + CONFIRMED_NS_MAX;
             ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
         }
         Optional<WormholeFailure> wrong = present.received(by, phase, body, env);
-        if (wrong.isPresent()) {
+        if (present.isAgreed()) {
+confirmedByNs = Env.NEVER;
+}
+if (wrong.isPresent()) {
             fail(
                     wrong.get(),
                     wrong.get() == WormholeFailure.WRONG_CODE
@@ -382,7 +420,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             // Never once the other side has spoken: he, or the server, would have another guess at the code.
             if (!released
                     && code.isPresent()
-                    && (plan.code().isPresent() || plan.shared())
+                    && (plan.code().isPresent() || plan.shared() || plan.lasting())
                     && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
                 // Two others are there just now, and will leave.
                 if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param expects whether somebody should be waiting already, as the sender is for whoever receives: tells where nobody does
  * @param again whether the code has been used before: whoever gives waits until its place is free, and whoever expects somebody until it is not
  * @param shared whether several may come for the code at one moment
+ * @param lasting whether the code is to serve again later, as for a file that breaks off
  * @param versions what the application says of itself
  */
 public record WormholePlan(
@@ -19,7 +20,7 @@ public record WormholePlan(
         int words,
         boolean expects,
         boolean again,
-        boolean shared,
+        boolean shared, boolean lasting,
         Map<String, @Nullable Object> versions) {
     private static final int WORDS_MAX = 16;
 

@@ -75,7 +75,7 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
-            assertThat(sending.code().text()).matches("[1-9]-[a-z]+-[a-z]+");
+            assertThat(sending.code().text()).matches("[0-9]{4}-[a-z]+-[a-z]+");
             assertThat(take(open(), sending.code(), disk)).isEqualTo("there");
             sending.await();
             assertThat(sending.progress().finished()).isEqualTo(1);
@@ -377,8 +377,10 @@ class TransfersTest {
         assertThat(disk.finished).isFalse();
     }
 
-    @Test
-    void by_a_relay_that_is_restarted_it_goes_on_by_itself() {
+    /** Within the first piece, and behind it. */
+@ParameterizedTest
+@ValueSource(ints = {1, 1 << 20})
+void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
         Peer seed = open();
         Multiaddr at = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");
         TransitRelay relay = TransitRelay.on(seed, at, 1 << 20);
@@ -388,8 +390,7 @@ class TransfersTest {
                 options -> options.server(SERVER).listens(false).relay(Optional.of(place));
         Film film = new Film();
         Disk disk = new Disk();
-        world.spawn("the seed's person", () -> {
-            while (disk.present().isEmpty()) {
+        world.spawn("the seed's person", () -> { while (disk.written < afterBytes) {
                 world.sleep(Duration.ofMillis(10));
             }
             relay.close();
@@ -405,7 +406,7 @@ class TransfersTest {
         }
         isThere(film, disk);
         assertThat(notes).anyMatch(note -> note.contains("broke off"));
-        assertThat(disk.written).isEqualTo(film.bytes.length);
+assertThat(disk.written).isLessThan(film.bytes.length + (1L << 20));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.starling.cli.send;
 
+import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Parameters;
 public final class GetCommand extends CliCommand {
     /** As magic-wormhole's programs say it. */
     private static final String UNWANTED = "transfer rejected";
+
+private static final String KEPT = "what has come is kept: the same command goes on, also with a new code";
 
     @Parameters(arity = "0..1", paramLabel = "CODE", description = "The code; asked for where it is left out.")
     private @Nullable String code;
@@ -155,11 +158,13 @@ public final class GetCommand extends CliCommand {
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
-            throw new CommandFailed(broken.getMessage()
-                    + (files.resumable() && getting.progress().done() > 0
-                            ? "; what has come is kept: the same command goes on, also with a new code"
-                            : ""));
-        }
+throw new CommandFailed(broken.getMessage() + (canGoOn(getting, files) ? "; " + KEPT : ""));
+} catch (Stop.Stopped stopped) {
+if (canGoOn(getting, files)) {
+console.note(KEPT);
+}
+throw stopped;
+}
         Progress end = getting.progress();
         console.result(
                 () -> JsonLine.event("received")
@@ -170,7 +175,11 @@ public final class GetCommand extends CliCommand {
                 () -> "saved: " + TerminalText.inline(where));
     }
 
-    /** @param told what the sender learns */
+    private static boolean canGoOn(Getting getting, Offered.Files files) {
+return files.resumable() && getting.progress().done() > 0;
+}
+
+/** @param told what the sender learns */
     private static CommandFailed postponed(Getting getting, String told, String why) {
         return new CommandFailed(
                 why + (getting.postpone(told) ? "\nThe code still serves." : "\nThat needs a new code."));

@@ -281,14 +281,13 @@ final class FolderPart implements Store.Part {
             }
             files.close();
             pieces.close();
-            // Folders last, and from within: writing into them changes their times, and may be forbidden afterwards.
+            // Before any file is read-only: another attempt opens them for writing.
+checkVacant();
+// Folders last, and from within: writing into them changes their times, and may be forbidden afterwards.
             for (Listing.Entry entry : listing.entries().reversed()) {
                 dress(file(entry), entry);
             }
-            if (Files.exists(target)) {
-                throw new PeerException(
-                        PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
-            }
+            checkVacant();
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
             Files.deleteIfExists(record);
             part = target;
@@ -307,7 +306,13 @@ final class FolderPart implements Store.Part {
         }
     }
 
-    private static void dress(Path file, Listing.Entry entry) throws IOException {
+    private void checkVacant() {
+if (Files.exists(target)) {
+throw new PeerException(PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
+}
+}
+
+private static void dress(Path file, Listing.Entry entry) throws IOException {
         if (entry.mode() != 0
                 && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             int mode = entry.folder() ? entry.mode() | OWNER : entry.mode();
