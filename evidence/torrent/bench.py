@@ -64,23 +64,23 @@ def seeding(program, seeds, utp='', first=2):
 
 
 def fetch(program, addresses, utp):
-    place = tempfile.mkdtemp(dir=folder)
-    try:
-        began = time.monotonic()
-        peer = subprocess.Popen(program('81.2.3.1', place, *addresses, utp=utp), stdout=subprocess.DEVNULL)
-        patience = threading.Timer(PATIENCE, peer.kill)
-        patience.start()
-        _, status, used = os.wait4(peer.pid, 0)
-        patience.cancel()
-        took = time.monotonic() - began
-        peer.returncode = status
-        if took > PATIENCE:
-            raise TimeoutError(f'gave up after {PATIENCE} s')
-        if status or not filecmp.cmp(source, f'{place}/file', shallow=False):
-            raise ValueError('the file is another one')
-        return took, used.ru_utime + used.ru_stime, used.ru_maxrss / 1024
-    finally:
-        shutil.rmtree(place)
+    place = f'{folder}/fetched'
+    # Only now, and so for all alike: a virtual machine gives back memory that has been free for a moment, and is slow to get it again.
+    shutil.rmtree(place, ignore_errors=True)
+    os.mkdir(place)
+    began = time.monotonic()
+    peer = subprocess.Popen(program('81.2.3.1', place, *addresses, utp=utp), stdout=subprocess.DEVNULL)
+    patience = threading.Timer(PATIENCE, peer.kill)
+    patience.start()
+    _, status, used = os.wait4(peer.pid, 0)
+    patience.cancel()
+    took = time.monotonic() - began
+    peer.returncode = status
+    if took > PATIENCE:
+        raise TimeoutError(f'gave up after {PATIENCE} s')
+    if status or not filecmp.cmp(source, f'{place}/file', shallow=False):
+        raise ValueError('the file is another one')
+    return took, used.ru_utime + used.ru_stime, used.ru_maxrss / 1024
 
 
 def make(mib):

@@ -358,7 +358,11 @@ public final class Torrent implements AutoCloseable {
                 }
                 working = true;
             }
-            world.spawn("serves a peer", this::work);
+            PeerLink to = links.get(peer);
+if (to != null) {
+// Behind what the loop is doing now: what was asked for together is read and sent together.
+to.link().loop().execute(() -> world.spawn("serves a peer", this::work));
+}
         }
 
         private void work() {

@@ -1,5 +1,6 @@
 package dev.starling.programs.bittorrent;
 
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
 import dev.starling.bittorrent.wire.WireMessage;
@@ -22,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TorrentDisk implements AutoCloseable {
     /** What waits to be written before connections are held back, and when they may go on. */
-    static final long BEHIND_BYTES = 8 << 20;
+    static final long BEHIND_BYTES = 4 << 20;
 
-    private static final long CAUGHT_UP_BYTES = 4 << 20;
+    private static final long CAUGHT_UP_BYTES = 2 << 20;
     private static final int READ_BYTES = 1 << 20;
     /** Blocks that follow each other go to the files together, up to so many bytes. */
-    private static final int TOGETHER_BYTES = 256 << 10;
+    private static final int TOGETHER_BYTES = WireCodec.LONG_BLOCK_BYTES;
 
     /** Told on the handler's thread. */
     interface Watch {

@@ -17,8 +17,8 @@ final class Downloads {
 
     private static final long UNASKED_MAX = 4 << 20;
 
-    /** Who fills a window of so many blocks, some 2 MB a second, is asked for long ones where he gives them. */
-    private static final int FAST_WINDOW = 256;
+    /** Who fills a window of so many blocks, some 1 MB a second, is asked for long ones where he gives them. */
+    private static final int FAST_WINDOW = 128;
 
     private final Collection<Partner> partners;
     private final Blame blame;

@@ -31,7 +31,7 @@ public final class WireCodec {
     /** The block that everybody gives (BEP 3). */
     public static final int BLOCK_BYTES = 16 << 10;
     /** The longest that Starling gives, and asks for of who says that he gives it. */
-    public static final int LONG_BLOCK_BYTES = 128 << 10;
+    public static final int LONG_BLOCK_BYTES = 256 << 10;
 
     private WireCodec() {}
 

@@ -18,9 +18,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Blocks of 128 KiB, beside peers that give 16 KiB. */
+/** Blocks of 256 KiB, beside peers that give 16 KiB. */
 class LongBlocksTest {
-    private static final int PIECE = 256 << 10;
+    private static final int PIECE = 512 << 10;
     private static final int PIECES = 60;
     private static final int LAST = 100_001;
     private static final int STARLING = 1;
@@ -107,10 +107,10 @@ class LongBlocksTest {
         seed(STARLING);
         int untilWrong = random.nextInt(PIECES - 5, PIECES);
         for (int step = 0; !complete; step++) {
-            if (step == 300) {
+            if (step == 172) {
                 seed(OTHER);
             }
-            if (step == 320 && seed % 2 == 0) {
+            if (step == 192 && seed % 2 == 0) {
                 say(STARLING, new WireMessage.Choke(true));
                 say(STARLING, new WireMessage.Choke(false));
             }
@@ -127,8 +127,8 @@ class LongBlocksTest {
         }
 
         assertThat((long) written.cardinality()).isEqualTo(torrent.bytes());
-        assertThat(all.subList(0, 200)).allMatch(one -> one.block().length() <= 16 << 10);
-        assertThat(all).anyMatch(one -> one.block().length() == 128 << 10);
+        assertThat(all.subList(0, 100)).allMatch(one -> one.block().length() <= 16 << 10);
+        assertThat(all).anyMatch(one -> one.block().length() == 256 << 10);
         assertThat(all)
                 .filteredOn(one -> one.peer() == OTHER)
                 .isNotEmpty()
