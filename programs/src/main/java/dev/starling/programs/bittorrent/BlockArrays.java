@@ -2,6 +2,8 @@ package dev.starling.programs.bittorrent;
 
 import dev.starling.bittorrent.wire.WireCodec;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +14,7 @@ final class BlockArrays {
     /** What the body of a message has beside its block. */
     private static final int HEAD_BYTES = WireCodec.DATA_HEAD_BYTES - Integer.BYTES;
 
-    private final ArrayDeque<byte[]> usual = new ArrayDeque<>();
-    private final ArrayDeque<byte[]> longer = new ArrayDeque<>();
+    private final Map<Integer, ArrayDeque<byte[]>> byLength = new HashMap<>();
     private final long keptBytes;
 
     /** @param keptBytes so much of each length is kept at most while nobody needs it */
@@ -22,11 +23,10 @@ final class BlockArrays {
     }
 
     private @Nullable ArrayDeque<byte[]> spare(int length) {
-        return switch (length - HEAD_BYTES) {
-            case WireCodec.BLOCK_BYTES -> usual;
-            case WireCodec.LONG_BLOCK_BYTES -> longer;
-            default -> null;
-        };
+        int block = length - HEAD_BYTES;
+        boolean usual =
+                block >= WireCodec.BLOCK_BYTES && block <= WireCodec.LONG_BLOCK_BYTES && Integer.bitCount(block) == 1;
+        return usual ? byLength.computeIfAbsent(length, _ -> new ArrayDeque<>()) : null;
     }
 
     /** One of this length, with any content. */
@@ -45,7 +45,6 @@ final class BlockArrays {
 
     /** No more blocks will come. */
     synchronized void clear() {
-        usual.clear();
-        longer.clear();
+        byLength.clear();
     }
 }

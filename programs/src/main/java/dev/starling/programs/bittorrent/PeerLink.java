@@ -62,7 +62,7 @@ final class PeerLink implements LinkHandler {
 
     private static final int SERVED_STEP_BYTES = 64 << 10;
 
-/** Something to send, of which {@code contents} were asked for; {@code done} is run when the buffer is not needed any more. */
+    /** Something to send, of which {@code contents} were asked for; {@code done} is run when the buffer is not needed any more. */
     private record Leaving(int bytes, int contents, Runnable done) {}
 
     /** The same with its bytes, until the link has them. */
@@ -86,8 +86,8 @@ final class PeerLink implements LinkHandler {
     // What was written and has not left, to know when contents have.
     private final ArrayDeque<Leaving> leaving = new ArrayDeque<>();
     private int leftOfFirst;
-/** Of its contents, so many count as served already. */
-private int servedOfFirst;
+    /** Of its contents, so many count as served already. */
+    private int servedOfFirst;
 
     /** Where the other side has connected. */
     static PeerLink accepted(Link link, Owner owner) {
@@ -296,17 +296,17 @@ private int servedOfFirst;
                 Leaving gone = leaving.removeFirst();
                 gone.done().run();
                 contents += gone.contents() - servedOfFirst;
-servedOfFirst = 0;
+                servedOfFirst = 0;
                 leftOfFirst = leaving.isEmpty() ? 0 : leaving.getFirst().bytes();
             }
         }
         // Bytes leave a link of uTP when they are acknowledged: it would run dry before the end of a long run is.
-int more = leaving.isEmpty() ? 0 : leaving.getFirst().contents() - leftOfFirst - servedOfFirst;
-if (more >= SERVED_STEP_BYTES) {
-servedOfFirst += more;
-contents += more;
-}
-if (contents > 0 && swarm != null) {
+        int more = leaving.isEmpty() ? 0 : leaving.getFirst().contents() - leftOfFirst - servedOfFirst;
+        if (more >= SERVED_STEP_BYTES) {
+            servedOfFirst += more;
+            contents += more;
+        }
+        if (contents > 0 && swarm != null) {
             swarm.served(this, contents);
         }
     }

@@ -302,6 +302,7 @@ public final class Torrent implements AutoCloseable {
             case TorrentOutput.Dial out -> dials.dial(this, out.at());
             case TorrentOutput.Drop out -> {
                 webSeeds.drop(out.peer());
+                servings.remove(out.peer());
                 PeerLink gone = links.remove(out.peer());
                 if (gone != null) {
                     numbers.remove(gone);
@@ -359,10 +360,12 @@ public final class Torrent implements AutoCloseable {
                 working = true;
             }
             PeerLink to = links.get(peer);
-if (to != null) {
-// Behind what the loop is doing now: what was asked for together is read and sent together.
-to.link().loop().execute(() -> world.spawn("serves a peer", this::work));
-}
+            if (to != null) {
+                // Behind what the loop is doing now: what was asked for together is read and sent together.
+                to.link().loop().execute(() -> world.spawn("serves a peer", this::work));
+            } else {
+                servings.remove(peer);
+            }
         }
 
         private void work() {

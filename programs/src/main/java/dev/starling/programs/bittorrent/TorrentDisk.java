@@ -1,8 +1,8 @@
 package dev.starling.programs.bittorrent;
 
-import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
+import dev.starling.bittorrent.wire.WireCodec;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;

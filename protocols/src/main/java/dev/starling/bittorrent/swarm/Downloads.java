@@ -51,9 +51,11 @@ final class Downloads {
 
     void ask(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
         int blocks = partner.slow ? 1 : Math.min(partner.window, partner.asksMax);
-        int together = blocks >= FAST_WINDOW && partner.blockBytesMax >= WireCodec.LONG_BLOCK_BYTES
-                ? WireCodec.LONG_BLOCK_BYTES / Picker.BLOCK_BYTES
-                : 1;
+        // No block is longer than a piece.
+        long longest = Math.min(partner.blockBytesMax, picker.givenOf(0));
+        int together = blocks < FAST_WINDOW
+                ? 1
+                : Math.clamp(longest, Picker.BLOCK_BYTES, WireCodec.LONG_BLOCK_BYTES) / Picker.BLOCK_BYTES;
         int window = blocks / together;
         // Several at a time, so that they leave together.
         if (partner.choked || !partner.interested || partner.asked.size() > window - window / 4 - 1) {

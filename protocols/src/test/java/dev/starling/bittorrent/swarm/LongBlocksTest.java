@@ -33,15 +33,20 @@ class LongBlocksTest {
     private final List<Integer> whole = new ArrayList<>();
     private final BitSet written = new BitSet();
     private SplittableRandom random = new SplittableRandom(1);
-    private final Metainfo torrent = Metainfo.ofInfo(
-            Bytes.wrap(Bencode.table(Map.of(
-                    "name", Bencode.text("film"),
-                    "piece length", Bencode.number(PIECE),
-                    "length", Bencode.number((PIECES - 1L) * PIECE + LAST),
-                    "pieces", Bencode.bytes(new byte[20 * PIECES])))),
-            List.of());
-    private final TorrentMachine machine = new TorrentMachine(TorrentConfig.DEFAULT, torrent.infoHash(), id(0));
+    private Metainfo torrent = film(PIECE);
+    private TorrentMachine machine = new TorrentMachine(TorrentConfig.DEFAULT, torrent.infoHash(), id(0));
     private boolean complete;
+
+    private static Metainfo film(int pieceBytes) {
+        int bytes = (PIECES - 1) * PIECE + LAST;
+        return Metainfo.ofInfo(
+                Bytes.wrap(Bencode.table(Map.of(
+                        "name", Bencode.text("film"),
+                        "piece length", Bencode.number(pieceBytes),
+                        "length", Bencode.number(bytes),
+                        "pieces", Bencode.bytes(new byte[20 * Math.ceilDiv(bytes, pieceBytes)])))),
+                List.of());
+    }
 
     private static Bytes id(int peer) {
         return Bytes.utf8(String.valueOf(peer).repeat(20));
@@ -60,12 +65,13 @@ class LongBlocksTest {
             open.add(new Asked(peer, block));
             all.add(open.getLast());
         } else if (output instanceof TorrentOutput.Write(WireMessage.Data data)) {
-            int at = data.piece() * PIECE + data.begin();
+            int at = data.piece() * torrent.pieceBytes() + data.begin();
             assertThat(written.get(at, at + data.length()).isEmpty()).as("new").isTrue();
             assertThat(data.bytes()[data.offset()]).isEqualTo((byte) (data.begin() / Picker.BLOCK_BYTES));
             written.set(at, at + data.length());
         } else if (output instanceof TorrentOutput.Check(int piece)) {
-            assertThat(written.get(piece * PIECE, (piece + 1) * PIECE).cardinality())
+            assertThat(written.get(piece * torrent.pieceBytes(), (piece + 1) * torrent.pieceBytes())
+                            .cardinality())
                     .isEqualTo(torrent.bytesOf(piece));
             whole.add(piece);
         }
@@ -133,5 +139,18 @@ class LongBlocksTest {
                 .filteredOn(one -> one.peer() == OTHER)
                 .isNotEmpty()
                 .allMatch(one -> one.block().length() <= 16 << 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16 << 10, 64 << 10})
+    void short_pieces_do_not_lessen_what_is_under_way(int pieceBytes) {
+        torrent = film(pieceBytes);
+        machine = new TorrentMachine(TorrentConfig.DEFAULT, torrent.infoHash(), id(0));
+        give(new TorrentInput.Opened(torrent, new BitSet()));
+        seed(STARLING);
+        for (int step = 0; step < 400; step++) {
+            answer(open.removeFirst());
+        }
+        assertThat(open.stream().mapToInt(one -> one.block().length()).sum()).isGreaterThan(4 << 20);
     }
 }
