@@ -32,11 +32,11 @@ public final class Getting implements AutoCloseable {
     private static final int ATTEMPTS = 15;
 
     /** So often in a row the code is used again though not one piece has come. */
-private static final int FRUITLESS_MAX = 2;
-/** Two who wait for the same sender meet each other again and again, ever less often. */
-private static final long ASIDE_S_MAX = 16;
+    private static final int FRUITLESS_MAX = 2;
+    /** Two who wait for the same sender meet each other again and again, ever less often. */
+    private static final long ASIDE_S_MAX = 16;
 
-private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
+    private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
     /** So much the usual relay of libp2p carries, and sooner than a direct way is found. */
     private static final int LITTLE_BYTES = 64 << 10;
@@ -70,7 +70,7 @@ private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
         this.options = options;
         host = transfers.host();
         this.code = code;
-closed = host.pending();
+        closed = host.pending();
         meeting = meet(false);
         talk = new Talk(meeting, options, any -> {});
     }
@@ -79,22 +79,35 @@ closed = host.pending();
         return new Meeting(
                 host,
                 options.server(),
-                new WormholePlan(Optional.of(code), 2, true, again, /* shared= */ true, /* lasting= */ false, Partner.own(host, false)));
+                new WormholePlan(
+                        Optional.of(code),
+                        2,
+                        true,
+                        again,
+                        /* shared= */ true,
+                        /* lasting= */ false,
+                        Partner.own(host, false)));
     }
 
     /** The sender, and nobody else who waits for him. */
     private Talk.Agreed sender() {
-for (long asideS = 0; ; asideS = Math.clamp(2 * asideS, 1, ASIDE_S_MAX)) {
+        for (long asideS = 0; ; asideS = Math.clamp(2 * asideS, 1, ASIDE_S_MAX)) {
             Talk.Agreed met = talk.agree();
             if (met.partner().isEmpty() || met.partner().get().gives()) {
                 return met;
-}
-meeting.close();
-if (closed.await(Duration.ofSeconds(asideS)).isPresent()) {
-throw new PeerException(PeerException.Code.CLOSED, "the transfer was given up");
-}
-meeting = meet(true);
-talk = talk.at(meeting);
+            }
+            meeting.close();
+            closed.await(Duration.ofSeconds(asideS));
+            meetAnew();
+        }
+    }
+
+    private void meetAnew() {
+        meeting = meet(true);
+        talk = talk.at(meeting);
+        // Whoever has closed may have seen the one before.
+        if (closed.isDone()) {
+            meeting.close();
         }
     }
 
@@ -155,9 +168,9 @@ talk = talk.at(meeting);
             throw new PeerException(PeerException.Code.UNSUPPORTED, "a text is not taken: it is there already");
         }
         try {
-int fruitless = 0;
-while (true) {
-Taking before = taking;
+            int fruitless = 0;
+            while (true) {
+                Taking before = taking;
                 try {
                     String where = takeOfThisMeeting(files, store);
                     inUse = null;
@@ -165,12 +178,12 @@ Taking before = taking;
                 } catch (PeerException broken) {
                     Taking last = taking;
                     if (last == null || last == before || last.pieces() == 0) {
-throw broken;
-}
-fruitless = last.has() > last.kept() ? 0 : fruitless + 1;
-if (!onlyByCode || fruitless > FRUITLESS_MAX || !isWorthAnother(broken)) {
-throw broken;
-}
+                        throw broken;
+                    }
+                    fruitless = last.has() > last.kept() ? 0 : fruitless + 1;
+                    if (!onlyByCode || fruitless > FRUITLESS_MAX || !isWorthAnother(broken)) {
+                        throw broken;
+                    }
                     meetAgain(broken);
                 }
             }
@@ -181,8 +194,8 @@ throw broken;
 
     private String takeOfThisMeeting(Offered.Files files, Store store) {
         Talk.Agreed met = Objects.requireNonNull(agreed);
-// The person may have been asked for long.
-talk.check();
+        // The person may have been asked for long.
+        talk.check();
         try (Transit transit = new Transit(host, false, options)) {
             meeting.say(transit.hints().message());
             meeting.say(Offer.accepted(false));
@@ -203,14 +216,13 @@ talk.check();
         talk.hear(BETWEEN);
         options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
         meeting.close();
-        meeting = meet(true);
-        talk = talk.at(meeting);
-Offered before = offer;
+        meetAnew();
+        Offered before = offer;
         offer = null;
         Pending<Boolean> met = host.pending();
         host.apart("patience with the sender", () -> {
             if (met.await(PLAINLY_WITHIN).isEmpty()) {
-                meeting.close();
+                close();
             }
         });
         try {
@@ -267,8 +279,8 @@ Offered before = offer;
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
                 String where = made.from(pipe, files);
-meeting.say(Map.of(Talk.DONE, true));
-return where;
+                meeting.say(Map.of(Talk.DONE, true));
+                return where;
             } catch (PeerException broken) {
                 pipe.abort();
                 // The way that has worked is the one to try again.
@@ -305,12 +317,12 @@ return where;
             next = attempts.next(CONNECTED_WITHIN);
             if (next.isEmpty()) {
                 talk.check();
-options.notes().accept("no way to the sender yet; still trying");
+                options.notes().accept("no way to the sender yet; still trying");
                 next = Optional.of(attempts.next());
             }
             if (next.get().pipe().isEmpty()) {
                 talk.check();
-String why = next.get().failed().orElseThrow().getMessage();
+                String why = next.get().failed().orElseThrow().getMessage();
                 options.notes().accept(why + "; trying another way");
                 Attempt last = attempts.next();
                 next = Optional.of(new Attempt(
@@ -328,10 +340,13 @@ String why = next.get().failed().orElseThrow().getMessage();
         host.apart(name, () -> {
             try {
                 Pipe pipe = way.get();
-                if (settled.compareAndSet(false, true)) {
+                if (!closed.isDone() && settled.compareAndSet(false, true)) {
                     attempts.put(new Attempt(Optional.of(pipe), Optional.empty()));
                 } else {
                     pipe.abort();
+                    if (closed.isDone()) {
+                        throw new PeerException(PeerException.Code.CLOSED, "the transfer was given up");
+                    }
                 }
             } catch (PeerException failed) {
                 attempts.put(new Attempt(Optional.empty(), Optional.of(failed)));
@@ -413,12 +428,12 @@ String why = next.get().failed().orElseThrow().getMessage();
                             Json.write(Map.of("ack", "ok", "sha256", hash.end().hex())))
                     .shared();
             try {
-pipe.write(last, 0, last.length);
-pipe.close();
-} catch (PeerException senderGone) {
-// It is in its place all the same.
-pipe.abort();
-}
+                pipe.write(last, 0, last.length);
+                pipe.close();
+            } catch (PeerException senderGone) {
+                // It is in its place all the same.
+                pipe.abort();
+            }
             return where;
         }
     }

@@ -25,9 +25,9 @@ public final class Sending implements AutoCloseable {
     private static final Duration MOVES_WITHIN = Duration.ofSeconds(3);
 
     /** Whoever was being asked when the code was spent has so long to answer. */
-private static final Duration LAST_ANSWER = Duration.ofMinutes(1);
+    private static final Duration LAST_ANSWER = Duration.ofMinutes(1);
 
-private static final Duration GOOD_BYE = Duration.ofSeconds(1);
+    private static final Duration GOOD_BYE = Duration.ofSeconds(1);
 
     /** What the sessions tell. */
     sealed interface News {
@@ -97,7 +97,7 @@ private static final Duration GOOD_BYE = Duration.ofSeconds(1);
         }
         closed = true;
         String reason = failed.isPresent() ? "the sender has given up" : "somebody else has got it by this code";
-sessions.forEach(session -> session.giveUp(reason));
+        sessions.forEach(session -> session.giveUp(reason));
         if (gift instanceof Gift.Files(Contents contents)) {
             contents.close();
         }
@@ -127,8 +127,8 @@ sessions.forEach(session -> session.giveUp(reason));
             PeerException spent = counts.spent;
             if (spent != null && counts.taking == 0) {
                 Duration within = sessions.stream().anyMatch(SendingSession::hasPartner) ? LAST_ANSWER : Duration.ZERO;
-hear(news.next(within).orElseThrow(() -> spent), counts);
-continue;
+                hear(news.next(within).orElseThrow(() -> spent), counts);
+                continue;
             }
             boolean room = counts.stuck || counts.taking + finished.get() < options.receivers();
             if (counts.open == 0 && counts.asked == 0 && room && spent == null) {
@@ -190,9 +190,11 @@ continue;
             case News.Failed(PeerException why) -> {
                 counts.open--;
                 counts.spent = why;
-if (sessions.stream().anyMatch(SendingSession::hasPartner)) {
-options.notes().accept(why.getMessage() + "; who has come already still gets it");
-}
+                if (sessions.stream().anyMatch(SendingSession::hasPartner)) {
+                    options.notes()
+                            .accept(why.getMessage()
+                                    + "; who has come already still gets it, unless he hesitates for a minute");
+                }
             }
             case News.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the sending was given up");
         }
@@ -209,8 +211,9 @@ options.notes().accept(why.getMessage() + "; who has come already still gets it"
 
     private void begin(boolean again) {
         Optional<Code> known = code.isDone() ? code.await(Duration.ZERO) : options.code();
+        boolean shared = options.receivers() > 1;
         WormholePlan plan = new WormholePlan(
-                known, options.words(), false, again, options.receivers() > 1, giving != null, Partner.own(host, true));
+                known, options.words(), false, again, shared, shared || giving != null, Partner.own(host, true));
         SendingSession session = new SendingSession(transfers, gift, giving, options, plan, news, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);

@@ -1,8 +1,8 @@
 package dev.starling.transfer;
 
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.core.Bytes;
 import dev.starling.document.wire.Json;
+import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -26,7 +26,6 @@ final class SendingSession implements AutoCloseable {
 
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 256 << 10;
-    
 
     private final Transfers transfers;
     private final ProtocolHost host;
@@ -101,11 +100,11 @@ final class SendingSession implements AutoCloseable {
     }
 
     /** Whether somebody has come, and is not done. */
-boolean hasPartner() {
-return met && !over;
-}
+    boolean hasPartner() {
+        return met && !over;
+    }
 
-boolean isOver() {
+    boolean isOver() {
         return over;
     }
 
@@ -131,8 +130,8 @@ boolean isOver() {
             met = true;
             news.put(new Sending.News.Met());
             Sending.News end = serve(made, talk, agreed);
-over = true;
-news.put(end);
+            over = true;
+            news.put(end);
         } catch (PeerException failed) {
             news.put(new Sending.News.Failed(failed));
         } finally {
@@ -148,7 +147,7 @@ news.put(end);
                 case Gift.Text(String text) -> {
                     made.say(new Offer.Text(text).message());
                     awaitAnswer(talk);
-news.put(new Sending.News.Wanted());
+                    news.put(new Sending.News.Wanted());
                     yield new Sending.News.Finished();
                 }
                 case Gift.Files(Contents contents) -> files(made, talk, agreed, contents);
@@ -181,10 +180,10 @@ news.put(new Sending.News.Wanted());
                 }
             } else {
                 contents.changed().map(Giving::changed).ifPresent(why -> {
-made.say(Offer.refused(String.valueOf(why.getMessage())));
-throw why;
-});
-ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
+                    made.say(Offer.refused(String.valueOf(why.getMessage())));
+                    throw why;
+                });
+                ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
                 made.say(offer(contents.listing(), zip).message());
                 wanted(talk);
                 RecordPipe found = transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN);
@@ -201,18 +200,18 @@ ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
     }
 
     private static void awaitAnswer(Talk talk) {
-Map<?, ?> answer = talk.hear();
-if (answer.containsKey("offer")) {
-throw new PeerException(PeerException.Code.RESET, "the other side sends, too; one of the two has to get");
-}
+        Map<?, ?> answer = talk.hear();
+        if (answer.containsKey("offer")) {
+            throw new PeerException(PeerException.Code.RESET, "the other side sends, too; one of the two has to get");
+        }
         if (!(answer.get("answer") instanceof Map<?, ?>)) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the other side does not say whether it wants it");
         }
-        }
+    }
 
-private void wanted(Talk talk) {
-awaitAnswer(talk);
-active = true;
+    private void wanted(Talk talk) {
+        awaitAnswer(talk);
+        active = true;
         news.put(new Sending.News.Wanted());
     }
 
@@ -241,25 +240,24 @@ active = true;
                     return length;
                 }
                 : (into, length) -> zip.read(into, 0, length);
+        checkUnchanged(contents);
         for (long sent = 0; sent < total; ) {
             int count = source.read(block, (int) Math.min(block.length, total - sent));
             if (sent + count == total) {
-// Who has the last byte takes the file for good.
-contents.changed().ifPresent(changed -> {
-throw Giving.changed(changed);
-});
-}
-hash.update(block, 0, count);
+                // Who has the last byte takes the file for good.
+                checkUnchanged(contents);
+            }
+            hash.update(block, 0, count);
             pipe.write(block, 0, count);
             sent += count;
             done = sent;
         }
         Object answer;
-try {
-answer = Json.parse(Bytes.wrap(pipe.record()).text());
-} catch (MalformedUpdate wrong) {
-throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", wrong);
-}
+        try {
+            answer = Json.parse(Bytes.wrap(pipe.record()).text());
+        } catch (MalformedUpdate wrong) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", wrong);
+        }
         pipe.close();
         if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
             throw new PeerException(PeerException.Code.RESET, "the receiver does not say that it has everything");
@@ -268,6 +266,12 @@ throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsens
                 && !theirs.equals(hash.end().hex())) {
             throw new PeerException(PeerException.Code.RESET, "the receiver has got something else than was sent");
         }
+    }
+
+    private static void checkUnchanged(Contents contents) {
+        contents.changed().ifPresent(changed -> {
+            throw Giving.changed(changed);
+        });
     }
 
     // ---- to Starling
@@ -294,12 +298,12 @@ throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsens
     private final class Arrivals {
         private final Partner partner;
         private final Transit transit;
-private final Talk talk;
+        private final Talk talk;
         private final AtomicBoolean busy = new AtomicBoolean();
         private final Letters<Visit> visits = new Letters<>(host);
 
         Arrivals(Partner partner, Transit transit, Talk talk) {
-this.talk = talk;
+            this.talk = talk;
             this.transit = transit;
             this.partner = partner;
         }
@@ -376,14 +380,16 @@ this.talk = talk;
         }
 
         private Optional<Visit> awaitReturn() {
-Optional<Visit> next = Optional.empty();
-for (long second = 0; next.isEmpty() && second < RETURNS_WITHIN.toSeconds(); second++) {
-next = talk.hear(Duration.ZERO).containsKey(Talk.DONE) ? Optional.of(new Visit.Served()) : visits.next(Duration.ofSeconds(1));
-}
-return next;
-}
+            Optional<Visit> next = Optional.empty();
+            for (long second = 0; next.isEmpty() && second < RETURNS_WITHIN.toSeconds(); second++) {
+                next = talk.hear(Duration.ZERO).containsKey(Talk.DONE)
+                        ? Optional.of(new Visit.Served())
+                        : visits.next(Duration.ofSeconds(1));
+            }
+            return next;
+        }
 
-private void plainly(Bytes ticket, Supplier<Pipe> way) {
+        private void plainly(Bytes ticket, Supplier<Pipe> way) {
             Pipe found;
             try {
                 found = way.get();

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 final class Talk {
     /** Beside an error: the receiver means to come again. */
     static final String LATER = "later";
-/** The receiver has everything; his last word on the connection may have been lost. */
-static final String DONE = "done";
+    /** The receiver has everything; his last word on the connection may have been lost. */
+    static final String DONE = "done";
 
     /** The other side knows the code. */
     record Agreed(WormholeKeys keys, Optional<Partner> partner) {}
@@ -29,9 +29,9 @@ static final String DONE = "done";
     private Hints theirs = new Hints(List.of(), List.of());
 
     private boolean givenUp;
-private boolean waitingTold;
+    private boolean waitingTold;
 
-/** @param named told of a new code */
+    /** @param named told of a new code */
     Talk(Meeting meeting, TransferOptions options, Consumer<Code> named) {
         this.meeting = meeting;
         this.options = options;
@@ -39,18 +39,18 @@ private boolean waitingTold;
     }
 
     /** The same person's next one, who is not told everything once more. */
-Talk at(Meeting next) {
-Talk talk = new Talk(next, options, named);
-talk.waitingTold = waitingTold;
-return talk;
-}
+    Talk at(Meeting next) {
+        Talk talk = new Talk(next, options, named);
+        talk.waitingTold = waitingTold;
+        return talk;
+    }
 
-/** Whether {@link #hear(Duration)} has learnt that. */
-boolean hasGivenUp() {
-return givenUp;
-}
+    /** Whether {@link #hear(Duration)} has learnt that. */
+    boolean hasGivenUp() {
+        return givenUp;
+    }
 
-/** Where the other side says that it is reached; as far as it has. */
+    /** Where the other side says that it is reached; as far as it has. */
     Hints theirs() {
         return theirs;
     }
@@ -65,13 +65,12 @@ return givenUp;
             switch (next()) {
                 case WormholeOutput.Named(Code code) -> named.accept(code);
                 case WormholeOutput.Notice(String text) -> options.notes().accept(text);
-                case WormholeOutput.NobodyYet nobody ->
-                    {
-if (!waitingTold) {
-options.notes().accept("nobody has begun to send with this code yet; waiting");
-}
-waitingTold = true;
-}
+                case WormholeOutput.NobodyYet nobody -> {
+                    if (!waitingTold) {
+                        options.notes().accept("nobody has begun to send with this code yet; waiting");
+                    }
+                    waitingTold = true;
+                }
                 case WormholeOutput.Agreed(WormholeKeys keys, Map<?, ?> versions) -> {
                     return new Agreed(keys, Partner.of(versions));
                 }
@@ -130,26 +129,26 @@ waitingTold = true;
      * @throws PeerException with CLOSED where the other side gives up meanwhile
      */
     Map<?, ?> hear(Duration within) {
-if (!(meeting.told().next(within).orElse(null) instanceof WormholeOutput.Heard(Map<?, ?> message))) {
-return Map.of();
-}
-if (message.get("error") instanceof String error) {
-givenUp = true;
-throw new PeerException(PeerException.Code.CLOSED, error);
-}
-return message;
-}
+        if (!(meeting.told().next(within).orElse(null) instanceof WormholeOutput.Heard(Map<?, ?> message))) {
+            return Map.of();
+        }
+        if (message.get("error") instanceof String error) {
+            givenUp = true;
+            throw new PeerException(PeerException.Code.CLOSED, error);
+        }
+        return message;
+    }
 
-/**
- * Takes in what has come, without waiting.
- *
- * @throws PeerException with CLOSED where the other side has given up
- */
-void check() {
-for (Map<?, ?> message = hear(Duration.ZERO); !message.isEmpty(); message = hear(Duration.ZERO)) {
-theirs = Hints.of(message).orElse(theirs);
-}
-}
+    /**
+     * Takes in what has come, without waiting.
+     *
+     * @throws PeerException with CLOSED where the other side has given up
+     */
+    void check() {
+        for (Map<?, ?> message = hear(Duration.ZERO); !message.isEmpty(); message = hear(Duration.ZERO)) {
+            theirs = Hints.of(message).orElse(theirs);
+        }
+    }
 
     private WormholeOutput next() {
         return switch (meeting.told().next()) {
@@ -158,7 +157,7 @@ theirs = Hints.of(message).orElse(theirs);
                         switch (why) {
                             case UNREACHABLE -> PeerException.Code.UNREACHABLE;
                             case DESERTED -> PeerException.Code.TIMEOUT;
-case CROWDED -> PeerException.Code.BUSY;
+                            case CROWDED -> PeerException.Code.BUSY;
                             case WRONG_CODE, REFUSED, NONSENSE -> PeerException.Code.PROTOCOL;
                         },
                         reason);

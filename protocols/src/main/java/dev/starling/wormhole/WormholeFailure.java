@@ -10,8 +10,8 @@ public enum WormholeFailure {
     WRONG_CODE,
     /** More than two have used the code. */
     CROWDED,
-/** The other side has begun, and has not shown that it knows the code; the code is spent. */
-DESERTED,
+    /** The other side has begun, and has not shown that it knows the code; the code is spent. */
+    DESERTED,
     /** The server or the other side said what nobody does who speaks the protocol. */
     NONSENSE
 }

@@ -1,18 +1,18 @@
 package dev.starling.wormhole;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.document.wire.Json;
 import dev.starling.document.wire.MalformedUpdate;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +42,10 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private static final long CHECK_NS_MAX = 30 * SECOND;
     /** Who has the other side's first word answers at once, unless he has gone or has guessed wrong. */
-private static final long CONFIRMED_NS_MAX = 60 * SECOND;
-/** Servers give out the numbers below this first, each to a stranger as soon as it is free. */
-private static final int LASTING_FROM = 1_000;
-/** What the program calls itself to the server. */
+    private static final long CONFIRMED_NS_MAX = 60 * SECOND;
+    /** Servers give out the numbers below this first, each to a stranger as soon as it is free. */
+    private static final int LASTING_FROM = 1_000;
+    /** What the program calls itself to the server. */
     private static final List<Object> CLIENT = List.of("starling", "0.1");
 
     private final WormholePlan plan;
@@ -69,7 +69,7 @@ private static final int LASTING_FROM = 1_000;
     private long takenSinceNs = Env.NEVER;
     private long freeSinceNs = Env.NEVER;
     private long crowdedSinceNs = Env.NEVER;
-private long confirmedByNs = Env.NEVER;
+    private long confirmedByNs = Env.NEVER;
     /** What was said before there was anybody to seal it for. */
     private final List<Map<String, @Nullable Object>> early = new ArrayList<>();
 
@@ -114,6 +114,8 @@ private long confirmedByNs = Env.NEVER;
     private void disconnected(String reason, Env<? super WormholeOutput> env) {
         connected = false;
         welcomed = false;
+        // His proof may come while we are away.
+        confirmedByNs = Env.NEVER;
         if (!known) {
             fail(WormholeFailure.UNREACHABLE, reason, env);
         } else {
@@ -125,10 +127,13 @@ private long confirmedByNs = Env.NEVER;
 
     private void tick(Env<? super WormholeOutput> env) {
         if (env.nowNs() >= confirmedByNs) {
-fail(WormholeFailure.DESERTED, "somebody has begun with this code and has not answered for a minute; it is spent, make a new one", env);
-return;
-}
-if (env.nowNs() < deadlineNs) {
+            fail(
+                    WormholeFailure.DESERTED,
+                    "somebody has begun with this code and has not answered for a minute; it is spent, make a new one",
+                    env);
+            return;
+        }
+        if (env.nowNs() < deadlineNs) {
             return;
         }
         deadlineNs = Env.NEVER;
@@ -147,7 +152,7 @@ if (env.nowNs() < deadlineNs) {
 
     private void checkLater(Env<? super WormholeOutput> env) {
         boolean checks = !released && (plan.shared() || plan.lasting());
-deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : Env.NEVER;
+        deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : Env.NEVER;
     }
 
     private long scatterNs(Env<? super WormholeOutput> env) {
@@ -282,18 +287,18 @@ deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : E
 
     private void nameplates(Map<?, ?> message, Env<? super WormholeOutput> env) {
         if (mailbox != null) {
-return;
-}
-Set<String> listed = listed(message);
-if (code.isEmpty()) {
-int number = env.random().nextInt(LASTING_FROM, 10 * LASTING_FROM);
-while (listed.contains(String.valueOf(number))) {
-number++;
-}
-name(String.valueOf(number), env);
-return;
-}
-boolean taken = listed.contains(code.get().nameplate());
+            return;
+        }
+        Set<String> listed = listed(message);
+        if (code.isEmpty()) {
+            int number = env.random().nextInt(LASTING_FROM, 10 * LASTING_FROM);
+            while (listed.contains(String.valueOf(number))) {
+                number++;
+            }
+            name(String.valueOf(number), env);
+            return;
+        }
+        boolean taken = listed.contains(code.get().nameplate());
         if (plan.again() && taken && !plan.expects()) {
             takenSinceNs = Math.min(takenSinceNs, env.nowNs());
             if (env.nowNs() - takenSinceNs < TAKEN_NS_MAX) {
@@ -316,25 +321,27 @@ boolean taken = listed.contains(code.get().nameplate());
     }
 
     private static Set<String> listed(Map<?, ?> message) {
-Set<String> numbers = new HashSet<>();
-if (message.get("nameplates") instanceof List<?> all) {
-for (Object one : all) {
-if (one instanceof Map<?, ?> plate && plate.get("id") instanceof String number) {
-numbers.add(number);
-}}}
-return numbers;
-}
+        Set<String> numbers = new HashSet<>();
+        if (message.get("nameplates") instanceof List<?> all) {
+            for (Object one : all) {
+                if (one instanceof Map<?, ?> plate && plate.get("id") instanceof String number) {
+                    numbers.add(number);
+                }
+            }
+        }
+        return numbers;
+    }
 
-private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
+    private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
         if (!(message.get("nameplate") instanceof String nameplate) || !Code.isValid(nameplate)) {
             fail(WormholeFailure.NONSENSE, "the mailbox server has given a place that is no number", env);
             return;
         }
         name(nameplate, env);
-}
+    }
 
-private void name(String nameplate, Env<? super WormholeOutput> env) {
-byte[] words = new byte[plan.words()];
+    private void name(String nameplate, Env<? super WormholeOutput> env) {
+        byte[] words = new byte[plan.words()];
         env.random().nextBytes(words);
         Code made = Code.at(nameplate, words);
         code = Optional.of(made);
@@ -364,6 +371,7 @@ byte[] words = new byte[plan.words()];
         checkLater(env);
         Conversation present = talk;
         if (present != null) {
+            confirmedByNs = released && !present.isAgreed() ? env.nowNs() + CONFIRMED_NS_MAX : Env.NEVER;
             present.again();
             flush(env);
         }
@@ -389,20 +397,20 @@ byte[] words = new byte[plan.words()];
         }
         if (by.equals(side)) {
             crowdedSinceNs = Env.NEVER;
-present.confirmed(phase);
+            present.confirmed(phase);
             return;
         }
         if (!released) {
             released = true;
-deadlineNs = Env.NEVER;
-confirmedByNs = env.nowNs() + CONFIRMED_NS_MAX;
+            deadlineNs = Env.NEVER;
+            confirmedByNs = env.nowNs() + CONFIRMED_NS_MAX;
             ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
         }
         Optional<WormholeFailure> wrong = present.received(by, phase, body, env);
         if (present.isAgreed()) {
-confirmedByNs = Env.NEVER;
-}
-if (wrong.isPresent()) {
+            confirmedByNs = Env.NEVER;
+        }
+        if (wrong.isPresent()) {
             fail(
                     wrong.get(),
                     wrong.get() == WormholeFailure.WRONG_CODE

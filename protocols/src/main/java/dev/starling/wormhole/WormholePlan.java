@@ -20,7 +20,8 @@ public record WormholePlan(
         int words,
         boolean expects,
         boolean again,
-        boolean shared, boolean lasting,
+        boolean shared,
+        boolean lasting,
         Map<String, @Nullable Object> versions) {
     private static final int WORDS_MAX = 16;
 

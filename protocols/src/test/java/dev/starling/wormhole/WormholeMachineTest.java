@@ -161,7 +161,8 @@ class WormholeMachineTest {
 
     @Test
     void who_uses_a_code_again_waits_for_a_server_that_is_away() {
-        Side again = new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, false, true, false, false, Map.of()));
+        Side again =
+                new Side(new WormholePlan(Optional.of(new Code("1-aa-bb")), 2, false, true, false, false, Map.of()));
         again.lose();
         run(5);
 
@@ -173,7 +174,8 @@ class WormholeMachineTest {
     void two_who_share_a_code_agree_on_keys_and_hear_each_other() {
         Side sender = allocated();
         assertThat(code(sender).text()).matches("[1-9]-[a-z]+-[a-z]+");
-        assertThat(sender.first(WormholeOutput.Notice.class)).hasValue(new WormholeOutput.Notice("the mailbox server says: be kind"));
+        assertThat(sender.first(WormholeOutput.Notice.class))
+                .hasValue(new WormholeOutput.Notice("the mailbox server says: be kind"));
         sender.give(new WormholeInput.Say(Map.of("offer", "first")));
         Side receiver = new Side(receiver(code(sender)));
         run(1);
@@ -227,8 +229,8 @@ class WormholeMachineTest {
         Side receiver = new Side(receiver(new Code("7-crossover-clockwork")));
         run(1);
         assertThat(receiver.first(WormholeOutput.NobodyYet.class)).isPresent();
-        Side sender = new Side(
-                new WormholePlan(Optional.of(new Code("7-crossover-clockwork")), 2, false, false, false, false, Map.of()));
+        Side sender = new Side(new WormholePlan(
+                Optional.of(new Code("7-crossover-clockwork")), 2, false, false, false, false, Map.of()));
         run(1);
         assertThat(sender.first(WormholeOutput.Agreed.class)).isPresent();
     }
@@ -309,27 +311,43 @@ class WormholeMachineTest {
         assertThat(sender.first(WormholeOutput.Failed.class)).isPresent();
     }
 
-@Test
-void being_crowded_once_is_forgotten_when_the_place_is_had_again() {
-Side sender = sharing(false);
-run(1);
-sender.give(CROWDED);
-run(130);
-sender.give(CROWDED);
-run(3);
-assertThat(sender.first(WormholeOutput.Failed.class)).isEmpty();
-}
+    @Test
+    void being_crowded_once_is_forgotten_when_the_place_is_had_again() {
+        Side sender = sharing(false);
+        run(1);
+        sender.give(CROWDED);
+        run(130);
+        sender.give(CROWDED);
+        run(3);
+        assertThat(sender.first(WormholeOutput.Failed.class)).isEmpty();
+    }
 
-@Test
-void who_has_heard_a_first_word_keeps_his_connection_and_gives_up_after_a_minute() {
-Side killed = sharing(true);
-run(1);
-sides.remove(killed);
-Side sender = sharing(false);
-long connection = sender.visitor;
-run(59);
-assertThat(sender.visitor).isEqualTo(connection);
-run(2);
-assertThat(sender.first(WormholeOutput.Failed.class).orElseThrow().why()).isEqualTo(WormholeFailure.DESERTED);
-}
+    @Test
+    void who_has_heard_a_first_word_keeps_his_connection_and_gives_up_after_a_minute() {
+        Side killed = sharing(true);
+        run(1);
+        sides.remove(killed);
+        Side sender = sharing(false);
+        long connection = sender.visitor;
+        run(59);
+        assertThat(sender.visitor).isEqualTo(connection);
+        run(2);
+        assertThat(sender.first(WormholeOutput.Failed.class).orElseThrow().why())
+                .isEqualTo(WormholeFailure.DESERTED);
+    }
+
+    @Test
+    void time_without_the_server_is_not_held_against_the_other_side() {
+        Side slow = sharing(true);
+        run(1);
+        sides.remove(slow);
+        Side sender = sharing(false);
+        run(1);
+        sender.lose();
+        nowNs += 100_000_000_000L;
+        run(59);
+        assertThat(sender.first(WormholeOutput.Failed.class)).isEmpty();
+        run(2);
+        assertThat(sender.first(WormholeOutput.Failed.class)).isPresent();
+    }
 }

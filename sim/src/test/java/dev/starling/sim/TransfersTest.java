@@ -378,9 +378,9 @@ class TransfersTest {
     }
 
     /** Within the first piece, and behind it. */
-@ParameterizedTest
-@ValueSource(ints = {1, 1 << 20})
-void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
         Peer seed = open();
         Multiaddr at = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");
         TransitRelay relay = TransitRelay.on(seed, at, 1 << 20);
@@ -390,7 +390,8 @@ void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
                 options -> options.server(SERVER).listens(false).relay(Optional.of(place));
         Film film = new Film();
         Disk disk = new Disk();
-        world.spawn("the seed's person", () -> { while (disk.written < afterBytes) {
+        world.spawn("the seed's person", () -> {
+            while (disk.written < afterBytes) {
                 world.sleep(Duration.ofMillis(10));
             }
             relay.close();
@@ -406,7 +407,7 @@ void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
         }
         isThere(film, disk);
         assertThat(notes).anyMatch(note -> note.contains("broke off"));
-assertThat(disk.written).isLessThan(film.bytes.length + (1L << 20));
+        assertThat(disk.written).isLessThan(film.bytes.length + (1L << 20));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.starling.cli.send;
 
-import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -9,6 +8,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileDoor;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.peer.HostSettings;
@@ -45,7 +45,7 @@ public final class GetCommand extends CliCommand {
     /** As magic-wormhole's programs say it. */
     private static final String UNWANTED = "transfer rejected";
 
-private static final String KEPT = "what has come is kept: the same command goes on, also with a new code";
+    private static final String KEPT = "what has come is kept: the same command goes on, also with a new code";
 
     @Parameters(arity = "0..1", paramLabel = "CODE", description = "The code; asked for where it is left out.")
     private @Nullable String code;
@@ -158,13 +158,13 @@ private static final String KEPT = "what has come is kept: the same command goes
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
-throw new CommandFailed(broken.getMessage() + (canGoOn(getting, files) ? "; " + KEPT : ""));
-} catch (Stop.Stopped stopped) {
-if (canGoOn(getting, files)) {
-console.note(KEPT);
-}
-throw stopped;
-}
+            throw new CommandFailed(broken.getMessage() + (canGoOn(getting, files) ? "; " + KEPT : ""));
+        } catch (Stop.Stopped stopped) {
+            if (canGoOn(getting, files)) {
+                console.note(KEPT);
+            }
+            throw stopped;
+        }
         Progress end = getting.progress();
         console.result(
                 () -> JsonLine.event("received")
@@ -176,10 +176,10 @@ throw stopped;
     }
 
     private static boolean canGoOn(Getting getting, Offered.Files files) {
-return files.resumable() && getting.progress().done() > 0;
-}
+        return files.resumable() && getting.progress().done() > 0;
+    }
 
-/** @param told what the sender learns */
+    /** @param told what the sender learns */
     private static CommandFailed postponed(Getting getting, String told, String why) {
         return new CommandFailed(
                 why + (getting.postpone(told) ? "\nThe code still serves." : "\nThat needs a new code."));

@@ -282,8 +282,8 @@ final class FolderPart implements Store.Part {
             files.close();
             pieces.close();
             // Before any file is read-only: another attempt opens them for writing.
-checkVacant();
-// Folders last, and from within: writing into them changes their times, and may be forbidden afterwards.
+            checkVacant();
+            // Folders last, and from within: writing into them changes their times, and may be forbidden afterwards.
             for (Listing.Entry entry : listing.entries().reversed()) {
                 dress(file(entry), entry);
             }
@@ -307,12 +307,13 @@ checkVacant();
     }
 
     private void checkVacant() {
-if (Files.exists(target)) {
-throw new PeerException(PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
-}
-}
+        if (Files.exists(target)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
+        }
+    }
 
-private static void dress(Path file, Listing.Entry entry) throws IOException {
+    private static void dress(Path file, Listing.Entry entry) throws IOException {
         if (entry.mode() != 0
                 && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             int mode = entry.folder() ? entry.mode() | OWNER : entry.mode();
