@@ -147,6 +147,10 @@ final class Host implements Attachment, TcpPlace {
             count--;
             sockets[index] = sockets[count];
             sockets[count] = null;
+            // A peer behind a hard NAT has hundreds for a moment.
+            if (count < sockets.length / 4) {
+                sockets = Arrays.copyOf(sockets, sockets.length / 2);
+            }
         }
     }
 }

@@ -101,8 +101,8 @@ final class NatBox {
 
     /** Forgets everything but the port mappings that were made by hand, and gets other addresses where they are given. */
     void reboot(@Nullable List<IpAddress> newExternals) {
-        byKey.clear();
-        bySlot.clear();
+        byKey = new LinkedHashMap<>(2);
+        bySlot = new LinkedHashMap<>(2);
         moved.clear();
         reserved.clear();
         freed.clear();

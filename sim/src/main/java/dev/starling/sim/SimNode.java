@@ -30,8 +30,10 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     private final Simulator simulator;
     final int number;
     final Host host;
-    private final Machine<DatagramInput<C>, DatagramOutput<E>> machine;
-    private final Consumer<? super E> events;
+    /** Null once it is dead: ticks and datagrams on their way keep the node for long, and need not keep these. */
+    private @Nullable Machine<DatagramInput<C>, DatagramOutput<E>> machine;
+
+    private @Nullable Consumer<? super E> events;
     private final SplittableRandom random;
     private @Nullable SimSocket[] sockets = new SimSocket[1];
     /** When the pending tick comes; {@link Env#NEVER} for none. Ticks at another time are out of date. */
@@ -188,6 +190,8 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             }
         }
         sockets = new SimSocket[0];
+        machine = null;
+        events = null;
         tickNs = NEVER;
     }
 
@@ -197,7 +201,9 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
 
     @SuppressWarnings("unchecked") // the outbox holds what this node's machine has just put out
     void give(DatagramInput<C> input) {
-        if (dead) {
+        // What it has put out is told to the end, also where that kills it.
+        Consumer<? super E> told = events;
+        if (dead || machine == null || told == null) {
             return;
         }
         Outbox outbox = simulator.outbox();
@@ -208,7 +214,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             handling = false;
             int until = outbox.size();
             for (int i = from; i < until; i++) {
-                perform((DatagramOutput<E>) Objects.requireNonNull(outbox.get(i)));
+                perform((DatagramOutput<E>) Objects.requireNonNull(outbox.get(i)), told);
             }
         } finally {
             handling = false;
@@ -254,8 +260,12 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         give(new DatagramInput.Received<>(socket, from, data));
     }
 
+    private long deadlineNs() {
+        return machine == null ? NEVER : machine.deadlineNs();
+    }
+
     private void arm() {
-        long deadline = machine.deadlineNs();
+        long deadline = deadlineNs();
         if (deadline == NEVER || dead) {
             return;
         }
@@ -272,7 +282,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             return;
         }
         tickNs = NEVER;
-        if (machine.deadlineNs() <= simulator.nowNs()) {
+        if (deadlineNs() <= simulator.nowNs()) {
             simulator.trace().event(simulator.nowNs(), Simulator.TICK, number);
             give(new DatagramInput.Tick<>());
         } else {
@@ -308,7 +318,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         simulator.outbox().add(output);
     }
 
-    private void perform(DatagramOutput<E> output) {
+    private void perform(DatagramOutput<E> output, Consumer<? super E> told) {
         switch (output) {
             case DatagramOutput.Send<E>(int socket, Endpoint to, byte[] data) -> {
                 SimSocket from = at(socket);
@@ -328,7 +338,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             case DatagramOutput.OpenSocket<E>(int socket, int port) ->
                 simulator.schedule(simulator.nowNs(), (Runnable) () -> opened(socket, port));
             case DatagramOutput.CloseSocket<E>(int socket) -> close(socket);
-            case DatagramOutput.Notify<E>(E event) -> events.accept(event);
+            case DatagramOutput.Notify<E>(E event) -> told.accept(event);
         }
     }
 

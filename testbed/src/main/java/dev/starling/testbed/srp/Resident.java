@@ -140,4 +140,10 @@ final class Resident {
         goneNs = simulator.nowNs();
         node.kill();
     }
+
+    /** The same for the only one of a home that nobody comes back to. A router that nothing passes would keep its thousands of flows for ever. */
+    void vanish() {
+        kill();
+        simulator.rebootNat(node, /* newAddress= */ false);
+    }
 }

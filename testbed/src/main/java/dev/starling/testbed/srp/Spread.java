@@ -127,7 +127,7 @@ final class Spread {
     private static void replaceFromNowOn(Town town, double perSecond) {
         town.simulator.at(town.nowNs() + town.gapNs(perSecond), () -> {
             Resident gone = town.residents.remove(town.random.nextInt(town.residents.size()));
-            gone.kill();
+            gone.vanish();
             town.add(Objects.requireNonNull(gone.group));
             replaceFromNowOn(town, perSecond);
         });
