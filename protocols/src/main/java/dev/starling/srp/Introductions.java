@@ -119,9 +119,9 @@ final class Introductions {
 
     /** A peer for whom there is no room is not left alone with that: it learns of others, and they of it. */
     void outplaced(KnownPeer peer) {
-        GroupId group = peer.groups.isEmpty()
+        GroupId group = peer.groups().isEmpty()
                 ? new GroupId(SrpPacket.UNSET, SrpPacket.UNSET)
-                : peer.groups.lastEntry().getKey();
+                : peer.groups().getLast();
         if (NatType.valid(peer.natBits)) {
             toSome(
                     new Joiner(peer, group, peer.natBits, peer.endpoint, SrpPacket.UNSET, 0, /* rendezvous= */ false),

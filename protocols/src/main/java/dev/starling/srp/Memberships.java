@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
 import dev.starling.srp.peers.KnownPeer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,8 +77,9 @@ final class Memberships {
     void told(KnownPeer peer, SrpPacket packet) {
         Bytes marks = packet.usr3();
         if (SrpContext.marked(packet) && GroupMarks.are(marks) && !marks.equals(peer.groupMarks)) {
-            peer.groupMarks = marks;
-            for (GroupId group : List.copyOf(peer.groups.keySet())) {
+            // Most neighbours are in the same groups as we are.
+            peer.groupMarks = marks.equals(context.groupMarks()) ? context.groupMarks() : marks;
+            for (GroupId group : peer.groups()) {
                 if (group.isWhole() && !GroupMarks.hold(marks, group)) {
                     context.peers.goneFrom(peer, group);
                 }
@@ -117,13 +117,12 @@ final class Memberships {
 
     /** A peer that does not tell its groups counts as gone from them when its joins have stayed away. */
     void forgetUntold(KnownPeer peer) {
-        if (SrpPacket.isSet(peer.groupMarks) || peer.groups.isEmpty()) {
+        if (SrpPacket.isSet(peer.groupMarks) || peer.groups().isEmpty()) {
             return;
         }
         long oldestNs = context.now() - UNTOLD_TICKS * context.config.timers().keepalive();
-        for (GroupId group : List.copyOf(peer.groups.keySet())) {
-            Long seenNs = peer.groups.get(group);
-            if (seenNs != null && seenNs < oldestNs) {
+        for (GroupId group : peer.groups()) {
+            if (peer.seenInNs(group) < oldestNs) {
                 context.peers.goneFrom(peer, group);
             }
         }

@@ -5,8 +5,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupMarks;
 import dev.starling.srp.summary.Comparison;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What this peer knows of another one. Mutable; lives in the {@link PeerTable}. */
@@ -105,7 +106,9 @@ public final class KnownPeer {
     PeerTable.@Nullable Network network;
 
     /** The groups in which it has shown itself, and when it last did, the longest known first. */
-    public final SequencedMap<GroupId, Long> groups = new LinkedHashMap<>(2);
+    private List<GroupId> groups = List.of();
+
+    private long[] seenInNs = {};
 
     public KnownPeer(Bytes id, Endpoint endpoint) {
         this.id = id;
@@ -150,9 +153,46 @@ public final class KnownPeer {
         return usualNs * (CALM_SIXTEENTHS + turn) / 16;
     }
 
+    /** Those in which it has shown itself, the longest known first; the list does not change. */
+    public List<GroupId> groups() {
+        return groups;
+    }
+
+    /** When it last showed itself in one of its {@link #groups}. */
+    public long seenInNs(GroupId group) {
+        return seenInNs[groups.indexOf(group)];
+    }
+
+    /** Returns whether that is new. */
+    boolean seenIn(GroupId group, long nowNs) {
+        int place = groups.indexOf(group);
+        if (place >= 0) {
+            seenInNs[place] = nowNs;
+            return false;
+        }
+        List<GroupId> more = new ArrayList<>(groups);
+        more.add(group);
+        groups = List.copyOf(more);
+        seenInNs = Arrays.copyOf(seenInNs, groups.size());
+        seenInNs[seenInNs.length - 1] = nowNs;
+        return true;
+    }
+
+    /** Returns whether it was in it. */
+    boolean goneFrom(GroupId group) {
+        int place = groups.indexOf(group);
+        if (place >= 0) {
+            List<GroupId> fewer = new ArrayList<>(groups);
+            fewer.remove(place);
+            groups = List.copyOf(fewer);
+            System.arraycopy(seenInNs, place + 1, seenInNs, place, groups.size() - place);
+        }
+        return place >= 0;
+    }
+
     /** Whether it is in this group, as far as it has told. */
     public boolean isIn(GroupId group) {
-        return groups.containsKey(group)
+        return groups.contains(group)
                 || (!groupMarks.isZero() && group.isWhole() && GroupMarks.hold(groupMarks, group));
     }
 
@@ -161,7 +201,7 @@ public final class KnownPeer {
         if (clusterOrSubcluster.isZero()) {
             return false;
         }
-        for (GroupId group : groups.keySet()) {
+        for (GroupId group : groups) {
             if (group.clusterId().equals(clusterOrSubcluster)
                     || group.subclusterId().equals(clusterOrSubcluster)) {
                 return true;

@@ -4,11 +4,11 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.group.GroupId;
+import dev.starling.tables.ShrinkingMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -43,10 +43,10 @@ public final class PeerTable {
 
     private final int max;
     /** The longest known first. */
-    private final Map<Bytes, KnownPeer> byId = new LinkedHashMap<>();
+    private final ShrinkingMap<Bytes, KnownPeer> byId = new ShrinkingMap<>(/* byUse= */ false);
 
-    private final Map<Endpoint, KnownPeer> byEndpoint = new LinkedHashMap<>();
-    private final Map<IpAddress, Network> networks = new LinkedHashMap<>();
+    private final ShrinkingMap<Endpoint, KnownPeer> byEndpoint = new ShrinkingMap<>(/* byUse= */ false);
+    private final ShrinkingMap<IpAddress, Network> networks = new ShrinkingMap<>(/* byUse= */ false);
     // Looked up, never iterated.
     private final Map<GroupId, Members> members = new HashMap<>(4);
     // Drawing changes the order of these lists; nothing else depends on it.
@@ -76,7 +76,7 @@ public final class PeerTable {
     }
 
     public Collection<KnownPeer> all() {
-        return Collections.unmodifiableCollection(byId.values());
+        return byId.values();
     }
 
     /** Connected peers, direct or not. */
@@ -112,7 +112,9 @@ public final class PeerTable {
         }
         KnownPeer peer = new KnownPeer(id, endpoint);
         byId.put(id, peer);
-        byEndpoint.putIfAbsent(endpoint, peer);
+        if (!byEndpoint.containsKey(endpoint)) {
+            byEndpoint.put(endpoint, peer);
+        }
         return peer;
     }
 
@@ -164,7 +166,7 @@ public final class PeerTable {
 
     /** Notes that the peer is now at another endpoint. */
     public void move(KnownPeer peer, Endpoint endpoint, int socket) {
-        byEndpoint.remove(peer.endpoint, peer);
+        takeOut(byEndpoint, peer.endpoint, peer);
         leaveNetwork(peer);
         peer.endpoint = endpoint;
         peer.socket = socket;
@@ -225,7 +227,11 @@ public final class PeerTable {
     private void enterNetwork(KnownPeer peer) {
         IpAddress ip = peer.endpoint.ip();
         if (!ip.isLoopback() && !ip.isPrivate()) {
-            Network network = networks.computeIfAbsent(ip.prefix(), Network::new);
+            Network network = networks.get(ip.prefix());
+            if (network == null) {
+                network = new Network(ip.prefix());
+                networks.put(network.prefix, network);
+            }
             network.peers++;
             inNetworks++;
             peer.network = network;
@@ -238,6 +244,7 @@ public final class PeerTable {
         inNetworks -= network == null ? 0 : 1;
         if (network != null && --network.peers == 0) {
             networks.remove(network.prefix);
+            networks.shrink();
         }
     }
 
@@ -247,10 +254,10 @@ public final class PeerTable {
             return;
         }
         Members known = members.computeIfAbsent(group, id -> new Members(id, new ArrayList<>(1)));
-        if (peer.groups.put(known.group(), nowNs) == null) {
+        if (peer.seenIn(known.group(), nowNs)) {
             known.peers().add(peer);
-            if (peer.groups.size() > GROUPS_MAX) {
-                goneFrom(peer, peer.groups.firstEntry().getKey());
+            if (peer.groups().size() > GROUPS_MAX) {
+                goneFrom(peer, peer.groups().getFirst());
             }
         }
     }
@@ -258,7 +265,7 @@ public final class PeerTable {
     /** Notes that the peer is no longer in a group. */
     public void goneFrom(KnownPeer peer, GroupId group) {
         Members known = members.get(group);
-        if (peer.groups.remove(group) != null && known != null) {
+        if (peer.goneFrom(group) && known != null) {
             takeOut(known.peers(), peer);
             if (known.peers().isEmpty()) {
                 members.remove(group);
@@ -274,9 +281,16 @@ public final class PeerTable {
 
     public void remove(KnownPeer peer) {
         state(peer, KnownPeer.State.KNOWN);
-        List.copyOf(peer.groups.keySet()).forEach(group -> goneFrom(peer, group));
-        byId.remove(peer.id, peer);
-        byEndpoint.remove(peer.endpoint, peer);
+        peer.groups().forEach(group -> goneFrom(peer, group));
+        takeOut(byId, peer.id, peer);
+        takeOut(byEndpoint, peer.endpoint, peer);
+    }
+
+    private static <K> void takeOut(ShrinkingMap<K, KnownPeer> table, K key, KnownPeer peer) {
+        if (table.get(key) == peer) {
+            table.remove(key);
+            table.shrink();
+        }
     }
 
     private static void takeOut(List<KnownPeer> list, KnownPeer peer) {

@@ -26,6 +26,9 @@ public final class Sketch {
 
     private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * NAME_BYTES;
     private static final int SIEVE_HOLES = 1 << 12;
+    /** So many words go through their symbols side by side: a word's steps wait for each other, those of several do not. */
+    private static final int ABREAST = 256;
+
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
     /**
@@ -72,23 +75,50 @@ public final class Sketch {
     /** The first symbols. */
     public long[] symbols(int count) {
         long[] symbols = new long[count];
-        for (long name : names) {
-            toggle(word(name), symbols, null);
+        long[] words = new long[Math.min(names.length, ABREAST)];
+        int[] places = new int[words.length];
+        for (int from = 0; from < names.length && count > 0; from += ABREAST) {
+            int going = Math.min(ABREAST, names.length - from);
+            for (int i = 0; i < going; i++) {
+                words[i] = word(names[from + i]);
+                places[i] = 0;
+            }
+            for (int step = 1; going > 0; step++) {
+                going = step(words, places, going, step, symbols);
+            }
         }
         return symbols;
     }
 
-    /** Puts a word into its symbols, or takes it out of them. */
-    private static void toggle(long word, long[] symbols, @Nullable Deque<Integer> changed) {
-        long state = word;
-        for (long at = 0; at < symbols.length; ) {
-            symbols[(int) at] ^= word;
-            if (changed != null) {
-                changed.add((int) at);
-            }
-            state += STEP;
-            double uniform = ((mix(state) >>> 32) + 1) / 0x1p32;
-            at += Math.max(1, (long) Math.ceil((at + 1.5) * (1 / Math.sqrt(uniform) - 1)));
+    /** Puts each word into the symbol where it is, and moves it on. Those that have not passed the end close up; returns how many. */
+    private static int step(long[] words, int[] places, int going, int step, long[] symbols) {
+        for (int i = 0; i < going; i++) {
+            symbols[places[i]] ^= words[i];
+            places[i] = next(words[i], step, places[i]);
+        }
+        int left = 0;
+        for (int i = 0; i < going; i++) {
+            int place = places[i];
+            words[left] = words[i];
+            places[left] = place;
+            // One where it is before the end, without a branch that no processor could foresee.
+            left += (place - symbols.length) >>> (Integer.SIZE - 1);
+        }
+        return left;
+    }
+
+    /** The symbol that a word falls into behind this one, at its step 1, 2, …. */
+    private static int next(long word, int step, int at) {
+        double uniform = ((mix(word + step * STEP) >>> 32) + 1) / 0x1p32;
+        long gap = Math.max(1, (long) Math.ceil((at + 1.5) * (1 / Math.sqrt(uniform) - 1)));
+        return (int) Math.min(Integer.MAX_VALUE, at + gap);
+    }
+
+    /** Takes a word out of its symbols. */
+    private static void toggle(long word, long[] symbols, Deque<Integer> changed) {
+        for (int step = 1, at = 0; at < symbols.length; at = next(word, step++, at)) {
+            symbols[at] ^= word;
+            changed.add(at);
         }
     }
 
