@@ -435,7 +435,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                     crowdTold = true;
                     env.out(
                             new WormholeOutput.Notice(
-                                    "two others hold this code; waiting. Where a sender was killed while he waited, a new code is needed"));
+                                    "others are using this code; waiting for a turn, two minutes at most"));
                 }
                 // magic-wormhole's server counts a claim that it refuses, and the place would never be free again.
                 ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);

@@ -1,5 +1,6 @@
 package dev.starling.cli.send;
 
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -64,7 +65,16 @@ final class MeetingPlace {
         return quiet;
     }
 
-    /** What the host underneath needs. */
+    private String url(Shell shell) {
+return server == null ? shell.variable(SERVER_VARIABLE) : server;
+}
+
+/** What the other side has to say to come to the same server, and a space; empty for the usual one. */
+String serverOption(Shell shell) {
+return url(shell).isEmpty() ? "" : "--relay-url " + TerminalText.word(url(shell)) + " ";
+}
+
+/** What the host underneath needs. */
     void apply(PeerOptions options) {
         if (!closed) {
             options.listen("/ip4/0.0.0.0/tcp/0");
@@ -82,7 +92,7 @@ final class MeetingPlace {
 
     private void set(TransferOptions options, CliCommand command) {
         Shell shell = command.shell();
-        String url = server == null ? shell.variable(SERVER_VARIABLE) : server;
+        String url = url(shell);
         if (!url.isEmpty()) {
             options.server(server(url, command));
         }

@@ -187,7 +187,11 @@ public final class SendCommand extends CliCommand {
         console.result(
                 () -> JsonLine.event("code").with("code", made.text()),
                 () -> "code: " + TerminalText.inline(made.text()));
-        console.note("the other person says  starling get " + made + "  or  wormhole receive " + made);
+        String at = place.serverOption(shell());
+console.note("the other person says  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
+if (receivers > 1) {
+console.note("those with wormhole have to come some seconds apart: that program does not wait for its turn");
+}
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
             session.await("the transfer", () -> {
                 sending.await();
