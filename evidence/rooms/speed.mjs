@@ -1,18 +1,50 @@
 // How long a cursor's way is among 20 who all move, at 5 peers, until a script has it: 'programs' have sockets alone, so that the time is the
 // peers'; 'quiet' pages have room.js and draw nothing; 'pages' are those of 'starling cursors'; in 'mixed' two are such pages and the others
 // programs, and the way from page to page counts: what somebody sees who does not have everybody's browser on his own machine.
+// 'dot' is what the machine allows, without Starling: one server that only passes bytes on, and pages on which one dot glides.
 // All cursors are in sight. Of pages it also says when the first frame towards the new place was made, and how many frames they drew.
 // The processors that peers and Chromium have used tell whose time it is.
+import { once } from 'node:events'
 import fs from 'node:fs'
 import os from 'node:os'
-import WebSocket from 'ws'
+import WebSocket, { WebSocketServer } from 'ws'
 import { bareBrowser } from './bare.mjs'
 import { atEnd, check, finish, peers, site, sleep, until } from './tools.mjs'
 
 const PEOPLE = 20, PEERS = 5, WARM_MS = 15000, MS = 8000, WANTED_MS = 20, TAKEN_AT_ONCE = 3
 // A place says who and which: each has a column of the page, and goes down the part of it that the windows show, 16 pixels a step.
 const APART = 12, STEPS = 16
-const [rounds, everyMs, kinds] = [Number(process.argv[2] ?? 2), Number(process.argv[3] ?? 100), (process.argv[4] ?? 'programs,mixed,quiet,pages').split(',')]
+const [rounds, everyMs, kinds] = [Number(process.argv[2] ?? 2), Number(process.argv[3] ?? 100), (process.argv[4] ?? 'programs,mixed,quiet,dot,pages').split(',')]
+
+// The compositor moves the dot; the script has of a room what the measure needs.
+const DOT = `<!doctype html><style>@keyframes glide { to { transform: translateX(300px) } }</style>
+<div style="width: 9px; height: 9px; background: #000; animation: glide 2s linear infinite alternate"></div>
+<script>
+const socket = Object.assign(new WebSocket('ws://127.0.0.1:' + location.hash.slice(1)), { binaryType: 'arraybuffer' })
+socket.onopen = () => window.starlingRoom = {
+  people: { size: ${PEOPLE} },
+  glimpse: (...bytes) => socket.send(new Uint8Array(bytes)),
+  addEventListener: (_, heard) => socket.onmessage = ({ data }) => {
+    for (let at = 0; at < data.byteLength; at += 5) heard({ detail: { bytes: new Uint8Array(data, at, 5) } })
+  },
+}
+</script>`
+
+/** Gives everybody the places that have come, some together: a message for each would be the browser's main work. */
+async function bareServer(page) {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }), waiting = []
+  const timer = setInterval(() => {
+    const all = Buffer.concat(waiting.splice(0))
+    if (all.length) server.clients.forEach(client => client.send(all))
+  }, WANTED_MS / 2)
+  server.on('connection', client => client.on('message', place => waiting.push(place)))
+  atEnd(() => {
+    clearInterval(timer)
+    server.close()
+  })
+  await once(server, 'listening')
+  return { url: `${page}#${server.address().port}`, child: process }
+}
 
 /** One who points, and writes down when he did and what he sees: who, which, when. */
 class Program {
@@ -112,11 +144,11 @@ for (let round = 1; round <= rounds; round++) {
   for (const kind of kinds) {
     await check(`${kind}, round ${round}`, async () => {
       const blank = await site({ '/': ['text/html', '<!doctype html><script type="module">const at = location.hash.slice(1), { Room } = await import(`${at}/-/room.js`)\n'
-        + 'window.starlingRoom = new Room(at, "crowd")\nstarlingRoom.show({})</script>'] })
-      const serving = await peers(PEERS, 'crowd', '--origin', blank.origin)
+        + 'window.starlingRoom = new Room(at, "crowd")\nstarlingRoom.show({})</script>'], '/dot': ['text/html', DOT] })
+      const serving = kind === 'dot' ? [await bareServer(`${blank.origin}/dot`)] : await peers(PEERS, 'crowd', '--origin', blank.origin)
       const browser = kind === 'programs' ? null : bareBrowser(), people = []
       for (let i = 0; i < PEOPLE; i++) {
-        const { url, origin } = serving[i % PEERS]
+        const { url, origin } = serving[i % serving.length]
         const program = kind === 'programs' || (kind === 'mixed' && i >= 2)
         people.push(program ? new Program(url, i) : new Page(await browser.page(kind === 'quiet' ? `${blank.origin}/#${origin}` : url, 500, 400), i))
       }

@@ -8,7 +8,10 @@ import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.identity.Ed25519;
+import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.identity.X25519;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
@@ -25,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** What the protocol costs on this machine: comparing caches, relaying, opening, and memory. */
@@ -194,6 +198,27 @@ public final class Bench {
             tell("open-" + kind + "-first", kind + " group: deliveries a CPU-second, first round", first, "", NONE, 1);
             tell("open-" + kind, kind + " group: the same, best round", best, "", atLeast(10_000), ROUNDS);
         }
+        double most =
+                IntStream.range(0, ROUNDS).mapToDouble(this::curvesAlone).max().orElseThrow();
+        tell("open-curves", "ordinary group: its two agreements and one check alone", most, "", NONE, ROUNDS);
+    }
+
+    /** How often a CPU-second this machine does what the wire leaves no reader of an ordinary message a way around. */
+    private double curvesAlone(int seed) {
+        byte[] secret = Hashes.sha256(new byte[] {(byte) seed});
+        byte[] point = X25519.publicKey(secret);
+        byte[] author = Ed25519.publicKey(secret);
+        byte[] message = new byte[RelayLoad.BODY_BYTES];
+        byte[] signature = Ed25519.sign(secret, message);
+        byte[] shared = new byte[X25519.KEY_BYTES];
+        int done = 0;
+        long before = meters.threadCpuNs().getAsLong();
+        for (int i = 0; i < MESSAGES; i++) {
+            boolean outer = X25519.agree(secret, point, shared);
+            boolean inner = X25519.agree(secret, point, shared);
+            done += outer && inner && Ed25519.verify(author, message, signature) ? 1 : 0;
+        }
+        return done * (double) Town.SECOND / (meters.threadCpuNs().getAsLong() - before);
     }
 
     /** Signed messages come to one peer, which checks, keeps, passes on, opens and verifies them. */
