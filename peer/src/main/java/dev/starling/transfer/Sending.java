@@ -185,7 +185,10 @@ public final class Sending implements AutoCloseable {
                 if (why.code() == PeerException.Code.STORAGE) {
                     throw why;
                 }
-                options.notes().accept((wanted ? "a receiver has not got it: " : "") + why.getMessage() + (counts.spent == null ? "; the code still serves" : ""));
+                options.notes()
+                        .accept((wanted ? "a receiver has not got it: " : "")
+                                + why.getMessage()
+                                + (counts.spent == null ? "; the code still serves" : ""));
             }
             case News.Failed(PeerException why) -> {
                 counts.open--;

@@ -67,7 +67,9 @@ final class Talk {
                 case WormholeOutput.Notice(String text) -> options.notes().accept(text);
                 case WormholeOutput.NobodyYet nobody -> {
                     if (!waitingTold) {
-                        options.notes().accept("nobody offers anything by this code now: not yet, not any more, or its number is mistyped; waiting");
+                        options.notes()
+                                .accept(
+                                        "nobody offers anything by this code now: not yet, not any more, or its number is mistyped; waiting");
                     }
                     waitingTold = true;
                 }

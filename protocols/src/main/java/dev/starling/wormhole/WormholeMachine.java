@@ -433,9 +433,8 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                 // Two others are there just now, and will leave.
                 if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
                     crowdTold = true;
-                    env.out(
-                            new WormholeOutput.Notice(
-                                    "others are using this code; waiting for a turn, two minutes at most"));
+                    env.out(new WormholeOutput.Notice(
+                            "others are using this code; waiting for a turn, two minutes at most"));
                 }
                 // magic-wormhole's server counts a claim that it refuses, and the place would never be free again.
                 ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);

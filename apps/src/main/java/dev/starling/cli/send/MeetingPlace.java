@@ -1,11 +1,11 @@
 package dev.starling.cli.send;
 
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.transfer.TransferOptions;
@@ -66,15 +66,15 @@ final class MeetingPlace {
     }
 
     private String url(Shell shell) {
-return server == null ? shell.variable(SERVER_VARIABLE) : server;
-}
+        return server == null ? shell.variable(SERVER_VARIABLE) : server;
+    }
 
-/** What the other side has to say to come to the same server, and a space; empty for the usual one. */
-String serverOption(Shell shell) {
-return url(shell).isEmpty() ? "" : "--relay-url " + TerminalText.word(url(shell)) + " ";
-}
+    /** What the other side has to say to come to the same server, and a space; empty for the usual one. */
+    String serverOption(Shell shell) {
+        return url(shell).isEmpty() ? "" : "--relay-url " + TerminalText.word(url(shell)) + " ";
+    }
 
-/** What the host underneath needs. */
+    /** What the host underneath needs. */
     void apply(PeerOptions options) {
         if (!closed) {
             options.listen("/ip4/0.0.0.0/tcp/0");

@@ -188,10 +188,11 @@ public final class SendCommand extends CliCommand {
                 () -> JsonLine.event("code").with("code", made.text()),
                 () -> "code: " + TerminalText.inline(made.text()));
         String at = place.serverOption(shell());
-console.note("the other person says  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
-if (receivers > 1) {
-console.note("those with wormhole have to come some seconds apart: that program does not wait for its turn");
-}
+        console.note("the other person says  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
+        if (receivers > 1) {
+            console.note(
+                    "those with wormhole have to come some seconds apart: that program does not wait for its turn");
+        }
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
             session.await("the transfer", () -> {
                 sending.await();
