@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
-import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.BufferUnderflowException;
@@ -56,7 +55,7 @@ final class Giving {
     void to(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, Watch watch) {
         Wire wire = new Wire(pipe);
         wire.write(Wire.LISTING, Bytes.concat(id, Bytes.wrap(listing.encode())).shared());
-        BitSet kept = confirmed(wire.read(Wire.HAVE).rest());
+        BitSet kept = confirmed(wire);
         wire.write(Wire.CONFIRMED, kept.toByteArray());
         Flock.Member member = flock.join(peer, addresses, kept);
         watch.has(kept.cardinality(), kept.cardinality());
@@ -96,24 +95,34 @@ final class Giving {
         return new PeerException(PeerException.Code.STORAGE, "it changed while it was being sent: " + what);
     }
 
-    private BitSet confirmed(byte[] have) {
+    private BitSet confirmed(Wire wire) {
         BitSet right = new BitSet();
-        ByteBuffer all = ByteBuffer.wrap(have);
+        PieceHashes hashes = new PieceHashes(listing, contents::read);
+        Wire.Message message = wire.read();
+        for (int told = 0; message.kind() == Wire.HAVE_SOME && told < listing.pieces(); told++) {
+            confirm(message.body(), hashes, right);
+            message = wire.read();
+        }
+        if (message.kind() != Wire.HAVE) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver does not say what it has");
+        }
+        confirm(message.body(), hashes, right);
+        return right;
+    }
+
+    private void confirm(ByteBuffer all, PieceHashes hashes, BitSet right) {
         byte[] hash = new byte[Wire.HASH_BYTES];
         while (all.remaining() >= NUMBERED + Wire.HASH_BYTES) {
             int piece = all.getInt();
             all.get(hash);
-            if (piece >= 0 && piece < listing.pieces() && Arrays.equals(hash, hash(piece))) {
+            if (piece >= 0 && piece < listing.pieces() && Arrays.equals(hash, hashes.of(piece))) {
                 right.set(piece);
             }
         }
-        return right;
     }
 
     private byte[] hash(int piece) {
-        byte[] content = new byte[listing.bytesOf(piece)];
-        contents.read((long) piece * listing.pieceBytes(), content, 0, content.length);
-        return Hashes.sha256(content);
+        return new PieceHashes(listing, contents::read).of(piece);
     }
 
     /** Whether the receiver has everything; otherwise he has gone. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
     /** A build that talks otherwise has another name here; with it magic-wormhole's protocol is used. */
-    private static final String NAME = "starling-3";
+    private static final String NAME = "starling-4";
 
     private static final long VERSION = 1;
     private static final int ADDRESSES_MAX = 20;

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Gets all from a sender who has Starling, too, and pieces from others who are getting it. */
 final class Taking {
     static final int ID_BYTES = 16;
+    private static final int HASHES_AT_ONCE = 2;
     private static final int HASH_ENTRY_BYTES = Integer.BYTES + Wire.HASH_BYTES;
 
     private final ProtocolHost host;
@@ -76,7 +77,7 @@ final class Taking {
         }
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
-            wire.write(Wire.HAVE, hashes(listing, part));
+            tellHashes(wire, listing, part);
             BitSet right = Wire.bits(wire.read(Wire.CONFIRMED).rest(), pieces);
             kept = right.cardinality();
             has.set(kept);
@@ -113,16 +114,19 @@ final class Taking {
     }
 
     /** Of the pieces that an earlier attempt has left; the sender says which are right. */
-    private static byte[] hashes(Listing listing, Store.Part part) {
+    private static void tellHashes(Wire wire, Listing listing, Store.Part part) {
         BitSet present = part.present();
-        ByteArrayOutputStream all = new ByteArrayOutputStream(present.cardinality() * HASH_ENTRY_BYTES);
+        PieceHashes hashes = new PieceHashes(listing, part::read);
+        ByteArrayOutputStream some = new ByteArrayOutputStream();
         for (int piece = present.nextSetBit(0); piece >= 0; piece = present.nextSetBit(piece + 1)) {
-            byte[] content = new byte[listing.bytesOf(piece)];
-            part.read((long) piece * listing.pieceBytes(), content, 0, content.length);
-            all.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(piece).array());
-            all.writeBytes(Hashes.sha256(content));
+            some.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(piece).array());
+            some.writeBytes(hashes.of(piece));
+            if (some.size() == HASHES_AT_ONCE * HASH_ENTRY_BYTES) {
+                wire.write(Wire.HAVE_SOME, some.toByteArray());
+                some.reset();
+            }
         }
-        return all.toByteArray();
+        wire.write(Wire.HAVE, some.toByteArray());
     }
 
     private void take(Wire wire, Listing listing, Store.Part part, Fellows.Held held) {

@@ -10,6 +10,8 @@ final class Wire {
     static final byte LISTING = 'L';
     /** Pieces that are there from an earlier attempt: number and SHA-256 of each. */
     static final byte HAVE = 'H';
+    /** The same, and more will follow: the sender checks these meanwhile. */
+    static final byte HAVE_SOME = 'S';
     /** Those of them that are as they should be, as a bit set. */
     static final byte CONFIRMED = 'C';
     /** The next slice of a piece: its number, then the bytes. */

@@ -70,7 +70,7 @@ class DamagedWordsTest {
                 "{'offer':{'starling':{'name':'a','folder':false,'bytes':5,'files':1,'from':'laptop'}}}",
                 "{'transit':{'hints-v1':[{'type':'direct-tcp-v1','hostname':'a','port':1},"
                         + "{'type':'relay-v1','hints':[{'type':'direct-tcp-v1','hostname':'b','port':2}]}]}}",
-                "{'starling-3':{'transfer':1,'gives':true,'addresses':['/ip4/192.0.2.1/tcp/1'],"
+                "{'starling-4':{'transfer':1,'gives':true,'addresses':['/ip4/192.0.2.1/tcp/1'],"
                         + "'peer':'12D3KooWE1BUJ4UXRdL6C3joUpYZAnyDdrPS9K1APndozGXxMHge'}}"
             })
     void offers_hints_and_versions_with_values_of_any_kind_are_read_or_ignored(String right) {
