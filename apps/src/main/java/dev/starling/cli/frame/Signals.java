@@ -4,6 +4,8 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 
 /**
  * Ctrl-C, SIGTERM and SIGHUP: the first ends the command in order, the second ends the process at once. A signal that
@@ -16,10 +18,22 @@ import java.lang.reflect.Proxy;
 final class Signals {
     private static final String[] ENDING = {"INT", "TERM", "HUP"};
 
-    private Signals() {}
+    /** {@code timeout} signals its command and then the whole group: what comes so soon after the first signal is the same wish. */
+    private static final long ECHO_NS = 250_000_000L;
+
+    private final Stop stop;
+    private final IntConsumer halt;
+    private OptionalLong firstNs = OptionalLong.empty();
+
+    /** @param halt ends the process with an exit code */
+    Signals(Stop stop, IntConsumer halt) {
+        this.stop = stop;
+        this.halt = halt;
+    }
 
     /** From now on signals go to {@code stop}. */
     static void goTo(Stop stop) {
+        Signals signals = new Signals(stop, Runtime.getRuntime()::halt);
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -29,7 +43,7 @@ final class Signals {
             Object ending = Proxy.newProxyInstance(
                     Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                         if (method.getName().equals("handle")) {
-                            received((int) number.invoke(arguments[0]), stop);
+                            signals.received((int) number.invoke(arguments[0]), System.nanoTime());
                         }
                         return null;
                     });
@@ -50,10 +64,13 @@ final class Signals {
         }
     }
 
-    private static void received(int number, Stop stop) {
+    /** Each signal comes on a thread of its own. */
+    synchronized void received(int number, long nowNs) {
         int exitCode = ExitCode.SIGNAL + number;
-        if (!stop.with(exitCode)) {
-            Runtime.getRuntime().halt(exitCode);
+        if (stop.with(exitCode)) {
+            firstNs = OptionalLong.of(nowNs);
+        } else if (firstNs.isEmpty() || nowNs - firstNs.getAsLong() >= ECHO_NS) {
+            halt.accept(exitCode);
         }
     }
 }
