@@ -46,7 +46,8 @@ final class Bootstraps {
                 context.setup.identity().seed().shared(),
                 Bytes.utf8("starling srp addresses").shared(),
                 SECRET_BYTES));
-        scouts = new Scouts(book, context.peers, new Scouting());
+        scouts = new Scouts(
+                book, context.peers, new Scouting(), context.config.timers().keepalive());
     }
 
     void add(Endpoint endpoint) {

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.CatchUp;
 import dev.starling.srp.sketch.Note;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.tables.ExpiringMap;
@@ -41,9 +42,6 @@ final class Comparisons {
     private static final long ANSWER_NS = 600 * MS;
 
     private static final int HASH_BYTES = 20;
-
-    /** With so many packets handed over in a row this peer is catching up: every further neighbour would send the same. */
-    private static final int CATCHING_UP = 32;
 
     /** A difference of so many packets that stays, as between full caches, makes rounds rarer: down to one in so many. */
     private static final int STAYING_MANY = 32;
@@ -88,10 +86,7 @@ final class Comparisons {
     private final ExpiringMap<Bytes, Boolean> askedOfReference = new ExpiringMap<>(ASKED_MAX);
 
     private int patience = 1;
-    /** Packets that were handed over and new: in a row, and when the last one came. */
-    private int gained;
-
-    private long gainedNs = Long.MIN_VALUE;
+    private final CatchUp catchUp = new CatchUp();
     private long roundNs = Long.MIN_VALUE;
     private long activeUntilNs = Long.MIN_VALUE;
     private long nextRoundNs = Env.NEVER;
@@ -135,8 +130,7 @@ final class Comparisons {
     void accepted(boolean live, boolean fed) {
         context.busy();
         if (!live) {
-            gained = gainedNs >= context.now() - RECEIVING_NS ? gained + 1 : 1;
-            gainedNs = context.now();
+            catchUp.gained(context.now());
             patience = 1;
         }
         if (!live || !fed) {
@@ -185,7 +179,7 @@ final class Comparisons {
     private void round() {
         SrpConfig.Repair repair = context.config.repair();
         long period = activeUntilNs >= context.now() ? repair.activePeriod() : repair.idlePeriod();
-        boolean stays = sketches.takeLastDifference() >= STAYING_MANY && gainedNs < roundNs;
+        boolean stays = sketches.takeLastDifference() >= STAYING_MANY && !catchUp.hasGainedSince(roundNs);
         patience = stays ? Math.min(2 * patience, PATIENCE_MAX) : 1;
         roundNs = context.now();
         nextRoundNs = context.now() + jittered(patience * period);
@@ -196,7 +190,7 @@ final class Comparisons {
         KnownPeer neighbour = neighbours.getFirst();
         long pause = neighbour.starling ? (neighbour.comparison.patience() - 1) * period : repair.syncWindow();
         if (neighbour.syncedNs == Long.MIN_VALUE || context.now() - neighbour.syncedNs >= pause) {
-            begin(neighbour);
+            begin(neighbour, /* drawn= */ true);
         }
     }
 
@@ -229,7 +223,12 @@ final class Comparisons {
         context.peers.where(contacts::alive).forEach(this::connected);
     }
 
-    private void begin(KnownPeer peer) {
+    /** Compares with this peer, unless that is under way. */
+    void begin(KnownPeer peer) {
+        begin(peer, /* drawn= */ false);
+    }
+
+    private void begin(KnownPeer peer, boolean drawn) {
         if (!context.ready() || goesOn(peer)) {
             // While it is not ready the answers would be dropped, and not be sent again for a while.
             return;
@@ -242,16 +241,22 @@ final class Comparisons {
         peer.comparison.begin();
         if (!peer.takesNotes()) {
             summarise(peer, context.cache.summary(""), SendClass.CONTROL);
-        } else if (!isCatchingUp()) {
+        } else if (hasItsTurn(peer, drawn)) {
             sketches.probe(peer, false);
         }
     }
 
-    /** Not always: a neighbour that hands over junk for ever must not keep us from all others. */
-    private boolean isCatchingUp() {
-        return gained >= CATCHING_UP
-                && gainedNs >= context.now() - RECEIVING_NS
-                && context.random().nextInt(8) != 0;
+    /** Where one that has come or asked is passed over, rounds come soon: the source may fail. */
+    private boolean hasItsTurn(KnownPeer peer, boolean drawn) {
+        // Without rounds, one that is passed over would never be asked.
+        if (!context.config.repair().antiEntropy()
+                || catchUp.admits(peer.id, peer.packets - context.cache.packets(), drawn, context.now())) {
+            return true;
+        }
+        if (!drawn) {
+            hurry(context.config.repair().activeFor());
+        }
+        return false;
     }
 
     private void bySummaries(KnownPeer peer) {
@@ -261,7 +266,8 @@ final class Comparisons {
     }
 
     void onProbe(KnownPeer peer, Note.Probe probe) {
-        if (sketches.isEqual(probe) || !seeks() || handovers.waitFor(peer) || isCatchingUp()) {
+        peer.packets = probe.packets();
+        if (sketches.isEqual(probe) || !seeks() || handovers.waitFor(peer) || !hasItsTurn(peer, /* drawn= */ false)) {
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {

@@ -17,6 +17,7 @@ import dev.starling.srp.sending.NamedAddresses;
 import dev.starling.srp.sending.Pace;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -448,6 +449,7 @@ final class Contacts {
         if (ping.mark() == null) {
             peer.roundTripNs = context.now() - ping.atNs();
         }
+        peer.packets = Objects.requireNonNullElse(pong.cacheSize(), 0L);
         greetings.told(peer, packet, proof);
         heard(peer, packet);
         if (first) {

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Holders {
     private static final long MS = 1_000_000L;
+    private static final int PUBLICATIONS_MAX = 256;
     private static final int WATCHES_MAX = 64;
     private static final int PEERS_AT_ONCE = 4;
     private static final int IDS_AT_ONCE = 48;
@@ -58,6 +60,7 @@ final class Holders {
     private final Contacts contacts;
     private final Publisher publisher;
     private @Nullable Comparisons comparisons;
+    private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     private final Map<Long, Watch> watches = new LinkedHashMap<>();
 
     Holders(SrpContext context, Contacts contacts, Publisher publisher) {
@@ -70,7 +73,20 @@ final class Holders {
         comparisons = value;
     }
 
-    void watch(long token, List<Bytes> ids) {
+    /** The latest own messages can be watched. */
+    void published(long token, List<Bytes> ids) {
+        if (publications.size() >= PUBLICATIONS_MAX) {
+            publications.pollFirstEntry();
+        }
+        publications.put(token, ids);
+    }
+
+    void watch(long token) {
+        List<Bytes> ids = publications.get(token);
+        if (ids == null) {
+            context.emit(new SrpEvent.Failed(token, "the publication is not known any more"));
+            return;
+        }
         if (watches.size() >= WATCHES_MAX) {
             watches.remove(watches.keySet().iterator().next());
             context.reject(SrpRejection.TABLE_FULL, "watched publications");

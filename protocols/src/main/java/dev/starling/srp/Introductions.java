@@ -8,6 +8,7 @@ import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
+import dev.starling.tables.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,9 +17,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * INTRO, the making side (§7): two peers are told of each other, each pair once in two ticks. Joiners are introduced to some
  * of their group and some others, and so are those for whom there is no room here any more.
+ *
+ * <p>Introductions have a share of what this peer may send. A seed to which a crowd comes would else fill its queue with them, and keep newcomers
+ * waiting for the answers and packets that they need first. As the share runs out, each gets one introduction: its first neighbour makes the others.
  */
 final class Introductions {
     private static final int PAIRS = 4096;
+
+    /** One pair, which is two datagrams, for so many that may be sent a second; and at once for so many that may wait. */
+    private static final int RATE_SHARE = 6;
+
+    private static final int QUEUE_SHARE = 4;
     /** In usr4, which the reference ignores: both are of the group that the introduction names. */
     private static final Bytes TOGETHER = Bytes.utf8("together");
 
@@ -34,11 +43,24 @@ final class Introductions {
     private final SrpContext context;
     private final Contacts contacts;
     private final ExpiringMap<Bytes, Boolean> made;
+    private final TokenBucket share;
+
+    /** So many pairs of the share are kept for first introductions. */
+    private final int reserve;
 
     Introductions(SrpContext context, Contacts contacts) {
         this.context = context;
         this.contacts = contacts;
-        made = new ExpiringMap<>(Math.max(PAIRS, 2 * context.config.limits().peers()));
+        SrpConfig.Limits limits = context.config.limits();
+        made = new ExpiringMap<>(Math.max(PAIRS, 2 * limits.peers()));
+        int atOnce = Math.ceilDiv(limits.sendQueue(), QUEUE_SHARE);
+        share = TokenBucket.perSecond(Math.ceilDiv(limits.sendPerSecond(), RATE_SHARE), atOnce);
+        reserve = atOnce / 2;
+    }
+
+    /** Whether more are asked for than can be made. */
+    boolean areScarce() {
+        return !share.has(reserve, context.now());
     }
 
     /** Forgets the pairs that may be introduced again. */
@@ -101,6 +123,10 @@ final class Introductions {
                 fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == Approach.DIRECT);
         int usual = context.config.relay().introsPerJoin();
         int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
+        if (areScarce()) {
+            context.reject(SrpRejection.RATE, "further introductions");
+            wanted = Math.min(wanted, joiner.peer().starling && !SrpPacket.isSet(joiner.need()) ? 0 : 1);
+        }
         // At first the seeds know more than a neighbour, who has few to choose from.
         boolean hardOnes = !reach.equals(NEAR) || context.setup.indexed();
         int members = wanted == 1 ? context.random().nextInt(2) : (wanted + 1) / 2;
@@ -132,6 +158,10 @@ final class Introductions {
 
     /** Tells a peer and the joiner about each other. */
     private void pair(Joiner joiner, KnownPeer peer) {
+        if (!share.take(1, context.now())) {
+            context.reject(SrpRejection.RATE, "introductions");
+            return;
+        }
         KnownPeer joined = joiner.peer();
         made.put(
                 pairKey(peer.id, joined.id),

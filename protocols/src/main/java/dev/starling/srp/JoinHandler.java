@@ -356,6 +356,11 @@ final class JoinHandler {
             tellFewMembers(packet, join, from);
             return;
         }
+        if (introductions.areScarce()) {
+            context.reject(SrpRejection.RATE, "joins to relay");
+            tellFewMembers(packet, join, from);
+            return;
+        }
         Endpoint own = context.publicEndpoint;
         SrpPacket onward = packet;
         if (packet.hops() == 1

@@ -21,10 +21,8 @@ import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.Note;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
@@ -43,8 +41,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** The probe socket's number. */
     public static final int PROBE = 1;
-
-    private static final int PUBLICATIONS_MAX = 256;
 
     /**
      * What does not change in a peer's life.
@@ -75,7 +71,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Queries queries;
     private final Gaps gaps;
     private final Streams streams;
-    private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
+
     /** A heartbeat to all is cheap, and a chat pauses often. */
     private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
 
@@ -219,7 +215,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                 }
             }
             case SrpCommand.Publish publish -> publish(publish);
-            case SrpCommand.Confirm(long token) -> confirm(token);
+            case SrpCommand.Confirm(long token) -> holders.watch(token);
             case SrpCommand.Stream stream -> streams.send(stream, /* awaited= */ false);
             case SrpCommand.AwaitedStream awaited -> streams.send(awaited.stream(), /* awaited= */ true);
             case SrpCommand.Query query -> queries.ask(query);
@@ -260,22 +256,10 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (ids == null) {
             return;
         }
-        if (publications.size() >= PUBLICATIONS_MAX) {
-            publications.pollFirstEntry();
-        }
-        publications.put(command.token(), ids);
+        holders.published(command.token(), ids);
         comparisons.active();
         if (command.confirm()) {
-            holders.watch(command.token(), ids);
-        }
-    }
-
-    private void confirm(long token) {
-        List<Bytes> ids = publications.get(token);
-        if (ids == null) {
-            context.emit(new SrpEvent.Failed(token, "the publication is not known any more"));
-        } else {
-            holders.watch(token, ids);
+            holders.watch(command.token());
         }
     }
 
@@ -443,6 +427,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void watched(int missing) {
             comparisons.missed(missing);
+        }
+
+        @Override
+        public void steppedIn(KnownPeer peer) {
+            comparisons.begin(peer);
         }
     }
 

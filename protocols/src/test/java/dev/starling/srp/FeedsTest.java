@@ -143,4 +143,25 @@ class FeedsTest {
         assertThat(sites.nodes.stream().skip(3))
                 .allMatch(node -> node.delivered().contains("over"));
     }
+
+    @Test
+    void once_a_feeder_has_vanished_the_others_are_missed_without_a_packet() {
+        Lan.Node by = peers().getFirst();
+        publish(by);
+        Lan.Node reader = peers().stream()
+                .filter(node -> sendersTo(node).size() == 3 && !sendersTo(node).contains(by))
+                .findFirst()
+                .orElseThrow();
+        sendersTo(reader).getFirst().dead = true;
+        lan.run(2 * SECOND);
+        publish(by);
+        lan.run(3 * SECOND);
+        publish(by);
+        List<Lan.Node> feeders = sendersTo(reader);
+        lan.run(SECOND);
+        feeders.forEach(node -> node.dead = node != by);
+        lan.run(7 * SECOND);
+        publish(by);
+        assertThat(sendersTo(reader)).hasSizeGreaterThanOrEqualTo(2);
+    }
 }

@@ -114,4 +114,31 @@ class ReconciliationsTest {
         assertThat(CacheSummary.beyond(ids, outer)).containsExactly(ids.get(1));
         assertThat(CacheSummary.beyond(ids.subList(0, 2), outer)).isNull();
     }
+
+    private Lan.Node newcomerToNeighboursWith(Lan network, int packets) {
+        network.nodes.forEach(node -> hold(node, "old", packets));
+        network.run(20 * SECOND);
+        return network.join(SrpConfig.DEFAULT);
+    }
+
+    @Test
+    void a_newcomer_gets_what_it_lacks_from_one_neighbour_not_from_each() {
+        Lan network = Lan.of(1, 12, SrpConfig.DEFAULT);
+        Lan.Node newcomer = newcomerToNeighboursWith(network, 2000);
+        network.run(5 * SECOND);
+        assertThat(newcomer.machine.cachePackets()).isEqualTo(2000);
+        assertThat(newcomer.count("in.publish")).isLessThan(2100);
+    }
+
+    @Test
+    void a_source_that_hands_over_nothing_costs_a_newcomer_seconds() {
+        Lan network = Lan.of(1, 12, SrpConfig.DEFAULT);
+        Lan.Node newcomer = newcomerToNeighboursWith(network, 200);
+        List<Lan.Node> seeds = List.copyOf(network.nodes.subList(0, 2));
+        network.filter = send ->
+                !SrpCodec.isMessage(send.data()) || seeds.stream().noneMatch(seed -> seed.sent.getLast() == send);
+        network.run(4 * SECOND);
+        assertThat(seeds).anyMatch(seed -> seed.count("out.publish") > 0);
+        assertThat(newcomer.machine.cachePackets()).isEqualTo(200);
+    }
 }

@@ -22,6 +22,11 @@ class SeedsTest {
 
     /** As many known peers as said, 64 times that for an indexed peer. */
     private static SrpConfig small(int peers) {
+        return small(peers, 1);
+    }
+
+    /** @param slower by so many times it sends less, and has less room for what waits */
+    private static SrpConfig small(int peers, int slower) {
         SrpConfig.Limits normal = SrpConfig.DEFAULT.limits();
         return SrpConfig.DEFAULT.limits(new SrpConfig.Limits(
                 peers,
@@ -32,8 +37,8 @@ class SeedsTest {
                 normal.openCompositions(),
                 normal.gateEntries(),
                 normal.routeEntries(),
-                normal.sendQueue(),
-                normal.sendPerSecond(),
+                normal.sendQueue() / slower,
+                normal.sendPerSecond() / slower,
                 normal.sendPerSecondPerPeer(),
                 normal.receivePerSecond(),
                 normal.receiveBurst(),
@@ -177,5 +182,24 @@ class SeedsTest {
             List<KnownPeer> drawn = table.draw(3, random, each -> !each.indexed);
             assertThat(drawn).doesNotHaveDuplicates().hasSize(Math.min(3, table.neighbours()));
         }
+    }
+
+    /** For these seeds 13 newcomers a second are what 1,700 are for usual ones. */
+    @Test
+    void seeds_to_which_a_crowd_comes_make_fewer_introductions_and_leave_nobody_out() {
+        Lan lan = new Lan(5);
+        List<Lan.Node> seeds = List.of(lan.seedNode(small(1, 128)), lan.seedNode(small(1, 128)));
+        SrpState kept = new SrpState(List.of(), List.of(Puppet.opaque("kept")), 0);
+        seeds.forEach(seed -> seed.command(new SrpCommand.Restore(kept)));
+        for (int i = 0; i < 130; i++) {
+            Lan.Node newcomer = lan.join(SrpConfig.DEFAULT);
+            lan.at(
+                    lan.nowNs() + SECOND,
+                    () -> assertThat(newcomer.machine.cachePackets()).isEqualTo(1));
+            lan.run(SECOND / 13);
+        }
+        lan.run(5 * SECOND);
+        assertThat(seeds).allMatch(seed -> seed.count("rejected.rate") > 0 && seed.count("rejected.queue-full") == 0);
+        assertThat(lan.nodes).allMatch(node -> node.machine.links().stream().anyMatch(link -> !link.indexed()));
     }
 }

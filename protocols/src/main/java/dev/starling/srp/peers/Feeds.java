@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Feeders are a uniform sample of the neighbours, whatever the order in which these came: were they the first ones, packets would flow from
  * old peers to new ones and never back. Indexed peers feed only those who have too few others. One packet a second is watched: a feeder
- * that does not bring it is asked whether it is there, and replaced when it fails again.
+ * that does not bring it is asked whether it is there, and replaced when it fails again. Where feeders vanish, all three may be gone
+ * before the next packet, and nothing would be watched: so for a while after one has, the others are asked whenever they are silent.
  */
 public final class Feeds {
     private static final long MS = 1_000_000L;
@@ -30,6 +32,7 @@ public final class Feeds {
 
     private static final long USELESS_NS = 60_000 * MS;
 
+    private static final long UNSTEADY_NS = 10_000 * MS;
     private static final long GUEST_NS = 600_000 * MS;
     private static final int FED_MAX = 64;
     private static final int FED_BY_INDEXED_MAX = 2048;
@@ -48,11 +51,15 @@ public final class Feeds {
 
         /** A packet has been watched: so many feeders have not brought it. */
         void watched(int missing);
+
+        /** This one feeds us in place of one that has vanished, and may have what we missed meanwhile. */
+        void steppedIn(KnownPeer peer);
     }
 
     private static final class Feeder {
         final KnownPeer peer;
         boolean agreed;
+        boolean everAgreed;
         int asks;
         long askedNs;
         /** Whether the packet that is watched is expected from it, and has not come. */
@@ -75,6 +82,7 @@ public final class Feeds {
     private @Nullable KnownPeer guest;
 
     private long guestUntilNs;
+    private long unsteadyUntilNs = Long.MIN_VALUE;
     private @Nullable Bytes watched;
     private long watchedUntilNs = Env.NEVER;
     private long nextNs = Env.NEVER;
@@ -127,7 +135,11 @@ public final class Feeds {
     public void agreed(KnownPeer peer) {
         Feeder feeder = find(peer);
         if (feeder != null && !feeder.agreed) {
+            if (!feeder.everAgreed && around.now() < unsteadyUntilNs) {
+                around.steppedIn(peer);
+            }
             feeder.agreed = true;
+            feeder.everAgreed = true;
             choose();
         }
     }
@@ -180,6 +192,9 @@ public final class Feeds {
         if (around.now() >= guestUntilNs) {
             endVisit();
         }
+        if (around.now() < unsteadyUntilNs) {
+            askSilent(feeder -> true);
+        }
         List<KnownPeer> more;
         while (count(false) < wanted
                 && !(more = peers.draw(1, around.random(), peer -> !peer.indexed && fits(peer))).isEmpty()) {
@@ -213,6 +228,14 @@ public final class Feeds {
         feeder.askedNs = around.now();
         nextNs = Math.min(nextNs, feeder.askedNs + ASK_AGAIN_NS);
         around.ask(feeder.peer, true);
+    }
+
+    private void askSilent(Predicate<Feeder> wanted) {
+        for (Feeder feeder : feeders) {
+            if (feeder.agreed && wanted.test(feeder) && !feeder.peer.heardSince(around.now() - 2 * WATCH_NS)) {
+                askAnew(feeder);
+            }
+        }
     }
 
     private void askAnew(Feeder feeder) {
@@ -289,6 +312,7 @@ public final class Feeds {
             } else if (feeder.asks < ASKS_MAX) {
                 ask(feeder);
             } else {
+                unsteadyUntilNs = now + UNSTEADY_NS;
                 dismiss(feeder, SILENT_NS);
             }
         }
@@ -313,11 +337,7 @@ public final class Feeds {
         }
         if (missing > 0 || !areEnough()) {
             // Those that we feed ourselves owe nothing, and may be gone as well.
-            feeders.stream()
-                    .filter(feeder -> feeder.agreed
-                            && fed.contains(feeder.peer)
-                            && !feeder.peer.heardSince(around.now() - 2 * WATCH_NS))
-                    .forEach(this::askAnew);
+            askSilent(feeder -> fed.contains(feeder.peer));
             choose();
         }
         around.watched(missing);

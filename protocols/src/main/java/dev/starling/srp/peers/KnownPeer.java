@@ -76,6 +76,9 @@ public final class KnownPeer {
     /** Datagrams that have come from it, for it to learn what is lost; wraps around. */
     public int received;
 
+    /** How many its cache has, as it said last. */
+    public long packets;
+
     /** The comparison of its cache with ours. */
     public final Comparison comparison = new Comparison();
 

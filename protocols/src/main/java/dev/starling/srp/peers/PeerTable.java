@@ -8,6 +8,7 @@ import dev.starling.tables.ShrinkingMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,9 @@ public final class PeerTable {
     private final List<KnownPeer> indexed = new ArrayList<>();
     private int proxied;
     private int inNetworks;
+
+    /** The networks that have their share of a full table, or more; they are few. */
+    private final List<Network> crowds = new ArrayList<>();
     /** Directly connected peers that choose their feeders. */
     private int choosing;
 
@@ -141,16 +145,17 @@ public final class PeerTable {
      */
     @Nullable
     public KnownPeer crowding(IpAddress newcomer, Predicate<KnownPeer> spared) {
-        Network largest = networks.get(newcomer.prefix());
-        if (largest == null || largest.peers < max / NETWORK_SHARE) {
-            for (Network network : networks.values()) {
-                largest = largest == null || network.peers > largest.peers ? network : largest;
-            }
+        if (crowds.isEmpty()) {
+            return null;
         }
-        Network crowd = largest;
-        return crowd == null || crowd.peers < Math.max(2, max / NETWORK_SHARE)
-                ? null
-                : longestKnown(peer -> peer.network == crowd && !spared.test(peer));
+        Network own = networks.get(newcomer.prefix());
+        Network crowd =
+                crowds.contains(own) ? own : Collections.max(crowds, Comparator.comparingInt(each -> each.peers));
+        return longestKnown(peer -> peer.network == crowd && !spared.test(peer));
+    }
+
+    private int crowdSize() {
+        return Math.max(2, max / NETWORK_SHARE);
     }
 
     /** The longest known of the directly connected peers that fit and are not indexed. */
@@ -232,7 +237,9 @@ public final class PeerTable {
                 network = new Network(ip.prefix());
                 networks.put(network.prefix, network);
             }
-            network.peers++;
+            if (++network.peers == crowdSize()) {
+                crowds.add(network);
+            }
             inNetworks++;
             peer.network = network;
         }
@@ -242,6 +249,9 @@ public final class PeerTable {
         Network network = peer.network;
         peer.network = null;
         inNetworks -= network == null ? 0 : 1;
+        if (network != null && network.peers == crowdSize()) {
+            crowds.remove(network);
+        }
         if (network != null && --network.peers == 0) {
             networks.remove(network.prefix);
             networks.shrink();

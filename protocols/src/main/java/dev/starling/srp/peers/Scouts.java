@@ -47,13 +47,16 @@ public final class Scouts {
     private final AddressBook book;
     private final PeerTable peers;
     private final Surroundings around;
+    private final long periodNs;
     /** Those that were connected to for what they hold. */
     private final List<Found> found = new ArrayList<>(0);
 
     private long lookNs = Long.MIN_VALUE;
     private long strandedNs;
 
-    public Scouts(AddressBook book, PeerTable peers, Surroundings around) {
+    /** @param tickNs who has made it longer, for less idle traffic, gets fewer looks too */
+    public Scouts(AddressBook book, PeerTable peers, Surroundings around, long tickNs) {
+        periodNs = Math.max(LOOK_NS, 2 * tickNs);
         this.book = book;
         this.peers = peers;
         this.around = around;
@@ -72,7 +75,7 @@ public final class Scouts {
             return;
         }
         strandedNs = now + STRANDED_NS;
-        lookNs = now + LOOK_NS;
+        lookNs = now + periodNs;
         Address address =
                 book.draw(around.random(), each -> !isConnected(each.at()), peers.anyDirect(any -> true), now);
         if (address != null) {

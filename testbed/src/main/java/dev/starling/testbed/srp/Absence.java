@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Bob publishes and leaves for good; a day later Alice comes for the first time. Everybody else is there for eight hours a day, with a state
  * folder, and a third of them never come back after their first stay. The seeds keep nothing.
  *
- * <p>The machines, their caches and their datagrams are the real ones. So that a day takes minutes, heartbeats and idle comparisons are {@value
+ * <p>The machines, their caches and their datagrams are the real ones. So that a day takes minutes, heartbeats, idle comparisons and looks beyond the neighbours are {@value
  * #SLOWER} times as rare as they are, and since routers would forget their doors by then, all peers have public addresses.
  */
 final class Absence {
