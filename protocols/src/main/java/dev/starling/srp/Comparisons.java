@@ -87,6 +87,10 @@ final class Comparisons {
 
     private int patience = 1;
     private final CatchUp catchUp = new CatchUp();
+
+    /** Is compared with when the source has ended or failed: it has what was lost on the way. */
+    private @Nullable KnownPeer passedOver;
+
     private long roundNs = Long.MIN_VALUE;
     private long activeUntilNs = Long.MIN_VALUE;
     private long nextRoundNs = Env.NEVER;
@@ -113,6 +117,7 @@ final class Comparisons {
 
     long deadlineNs() {
         long next = Math.min(Math.min(nextRoundNs, nextWantedNs), sketches.deadlineNs());
+        next = passedOver == null ? next : Math.min(next, catchUp.freeNs());
         return comparing.isEmpty() ? next : Math.min(next, summaries.nextNs(1));
     }
 
@@ -162,6 +167,13 @@ final class Comparisons {
 
     void tick() {
         sketches.tick();
+        KnownPeer second = passedOver;
+        if (second != null && context.now() >= catchUp.freeNs()) {
+            passedOver = null;
+            if (contacts.alive(second)) {
+                begin(second, /* drawn= */ true);
+            }
+        }
         if (context.now() >= nextRoundNs) {
             round();
         }
@@ -250,10 +262,12 @@ final class Comparisons {
     private boolean hasItsTurn(KnownPeer peer, boolean drawn) {
         // Without rounds, one that is passed over would never be asked.
         if (!context.config.repair().antiEntropy()
-                || catchUp.admits(peer.id, peer.packets - context.cache.packets(), drawn, context.now())) {
+                || catchUp.admits(
+                        peer.id, peer.packets - context.cache.packets(), drawn, context.now(), context.random())) {
             return true;
         }
         if (!drawn) {
+            passedOver = passedOver == null && !catchUp.isSource(peer.id) ? peer : passedOver;
             hurry(context.config.repair().activeFor());
         }
         return false;

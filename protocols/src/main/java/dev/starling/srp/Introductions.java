@@ -97,7 +97,11 @@ final class Introductions {
 
     /** Introduces exactly these two, by rendezvous. */
     void pair(SrpPacket packet, SrpBody.Join join, KnownPeer joiner, KnownPeer peer) {
-        pair(joiner(packet, join, joiner, /* rendezvous= */ true), peer);
+        if (areScarce()) {
+            context.reject(SrpRejection.RATE, "rendezvous");
+        } else {
+            pair(joiner(packet, join, joiner, /* rendezvous= */ true), peer);
+        }
     }
 
     /** The port may be another one than we see: behind a NAT, only the joiner knows which one others reach. */
@@ -129,7 +133,9 @@ final class Introductions {
         }
         // At first the seeds know more than a neighbour, who has few to choose from.
         boolean hardOnes = !reach.equals(NEAR) || context.setup.indexed();
-        int members = wanted == 1 ? context.random().nextInt(2) : (wanted + 1) / 2;
+        int members = wanted == 1 && !Memberships.isFewMembers(joiner.need())
+                ? context.random().nextInt(2)
+                : (wanted + 1) / 2;
         chosen.addAll(context.peers.drawFrom(joiner.group(), members, context.random(), easy));
         if (hardOnes && !reach.equals(ENOUGH)) {
             chosen.addAll(context.peers.drawFrom(joiner.group(), members - chosen.size(), context.random(), fits));

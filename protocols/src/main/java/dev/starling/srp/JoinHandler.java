@@ -358,7 +358,10 @@ final class JoinHandler {
         }
         if (introductions.areScarce()) {
             context.reject(SrpRejection.RATE, "joins to relay");
-            tellFewMembers(packet, join, from);
+            // Next door to the joiner no rendezvous is filled in yet, to which they could answer.
+            if (packet.hops() > 1) {
+                tellFewMembers(packet, join, from);
+            }
             return;
         }
         Endpoint own = context.publicEndpoint;

@@ -68,6 +68,11 @@ final class Memberships {
         return need.equals(FEW);
     }
 
+    /** Whether it is that of one with enough, but few in its group. */
+    static boolean isFewMembers(Bytes need) {
+        return need.equals(FEW_MEMBERS);
+    }
+
     /** What an introduction says of the need that a join told. */
     static Bytes passedOn(SrpPacket join) {
         return join.usr2().equals(FEW) || join.usr2().equals(FEW_MEMBERS) ? join.usr2() : SrpPacket.UNSET;

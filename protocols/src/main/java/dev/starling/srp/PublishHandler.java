@@ -196,9 +196,7 @@ final class PublishHandler {
                 ordered.add(packet);
             }
         }
-        if (!over.isEmpty()) {
-            context.emit(new SrpEvent.Removed(over));
-        }
+
         if (!ordered.isEmpty()) {
             restoredOwnUntilNs = context.now() + (context.setup.indexed() ? 0 : REJOIN_NS);
         }
@@ -214,14 +212,21 @@ final class PublishHandler {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
                 continue;
             }
-            if (chains.verify(packet, context.now()) == PacketIds.Verdict.VALID) {
+            PacketIds.Verdict verdict = chains.verify(packet, context.now());
+            if (verdict == PacketIds.Verdict.VALID) {
                 context.cache.insert(packet, context.now(), true, null, context.random());
                 if (packet.index() > 0) {
                     chains.add(packet, context.now());
                 }
+            } else if (verdict == PacketIds.Verdict.UNKNOWN) {
+                context.reject(SrpRejection.BAD_COMPOSITION, "restored fragment without the one before it");
+                over.add(packet.packetId());
             } else {
                 context.reject(SrpRejection.BAD_ID, "restored");
             }
+        }
+        if (!over.isEmpty()) {
+            context.emit(new SrpEvent.Removed(over));
         }
     }
 

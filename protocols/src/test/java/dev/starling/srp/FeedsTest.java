@@ -164,4 +164,29 @@ class FeedsTest {
         publish(by);
         assertThat(sendersTo(reader)).hasSizeGreaterThanOrEqualTo(2);
     }
+
+    private static long idleDatagramsOfAMinute(Lan small) {
+        small.run(180 * SECOND);
+        small.nodes.getLast().sent.clear();
+        small.run(60 * SECOND);
+        return small.nodes.getLast().sent.size();
+    }
+
+    @Test
+    void a_neighbour_that_never_agrees_does_not_keep_an_idle_peer_busy() {
+        Lan small = Lan.of(1, 4, SrpConfig.DEFAULT);
+        Lan.Node mute = small.nodes.get(2);
+        small.filter = send -> mute.sent.isEmpty()
+                || mute.sent.getLast() != send
+                || !(SrpCodec.decode(send.data()) instanceof SrpCodec.Decoded.Ok ok
+                        && ok.packet().type() == SrpType.SYNC);
+        assertThat(idleDatagramsOfAMinute(small)).isLessThan(2 * 60);
+    }
+
+    @Test
+    void feeders_far_away_have_time_to_agree() {
+        Lan small = Lan.of(1, 4, SrpConfig.DEFAULT);
+        small.latencyNs = 800 * Lan.MS;
+        assertThat(idleDatagramsOfAMinute(small)).isLessThan(2 * 60);
+    }
 }

@@ -131,6 +131,16 @@ class ReconciliationsTest {
     }
 
     @Test
+    void what_is_lost_on_the_way_from_the_source_comes_from_a_second_one_at_once() {
+        Lan network = Lan.of(1, 0, SrpConfig.DEFAULT);
+        Lan.Node newcomer = newcomerToNeighboursWith(network, 100);
+        int[] seen = new int[1];
+        Puppet.lose(network, sent -> sent.packet().type() == SrpType.PUBLISH && seen[0]++ == 50);
+        network.run(SECOND);
+        assertThat(newcomer.machine.cachePackets()).isEqualTo(100);
+    }
+
+    @Test
     void a_source_that_hands_over_nothing_costs_a_newcomer_seconds() {
         Lan network = Lan.of(1, 12, SrpConfig.DEFAULT);
         Lan.Node newcomer = newcomerToNeighboursWith(network, 200);

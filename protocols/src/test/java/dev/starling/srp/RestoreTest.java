@@ -260,4 +260,17 @@ class RestoreTest {
                 .doesNotContainAnyElementsOf(
                         kept.stream().map(SrpPacket::packetId).toList());
     }
+
+    @Test
+    void fragments_whose_beginning_was_evicted_leave_the_folder_and_can_come_again() {
+        List<SrpPacket> packets =
+                stored(old).stream().filter(packet -> packet.index() > 1).toList();
+        Lan.Node next = next(state(packets));
+        assertThat(next.all(SrpEvent.Removed.class).getFirst().packetIds())
+                .containsExactlyInAnyOrderElementsOf(
+                        packets.stream().map(SrpPacket::packetId).toList());
+        assertThat(next.count("rejected.bad-id")).isZero();
+        lan.run(20 * SECOND);
+        assertThat(next.delivered()).contains("w".repeat(3000));
+    }
 }

@@ -61,7 +61,7 @@ public final class Feeds {
         boolean agreed;
         boolean everAgreed;
         int asks;
-        long askedNs;
+        long againNs;
         /** Whether the packet that is watched is expected from it, and has not come. */
         boolean owes;
 
@@ -225,8 +225,8 @@ public final class Feeds {
 
     private void ask(Feeder feeder) {
         feeder.asks++;
-        feeder.askedNs = around.now();
-        nextNs = Math.min(nextNs, feeder.askedNs + ASK_AGAIN_NS);
+        feeder.againNs = around.now() + Math.max(ASK_AGAIN_NS, feeder.peer.roundTripNs);
+        nextNs = Math.min(nextNs, feeder.againNs);
         around.ask(feeder.peer, true);
     }
 
@@ -307,12 +307,15 @@ public final class Feeds {
             if (feeder.agreed) {
                 continue;
             }
-            if (now < feeder.askedNs + ASK_AGAIN_NS) {
-                nextNs = Math.min(nextNs, feeder.askedNs + ASK_AGAIN_NS);
+            if (now < feeder.againNs) {
+                nextNs = Math.min(nextNs, feeder.againNs);
             } else if (feeder.asks < ASKS_MAX) {
                 ask(feeder);
             } else {
-                unsteadyUntilNs = now + UNSTEADY_NS;
+                // One that has never agreed may refuse, and be drawn again and again.
+                if (feeder.everAgreed) {
+                    unsteadyUntilNs = now + UNSTEADY_NS;
+                }
                 dismiss(feeder, SILENT_NS);
             }
         }

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Looks beyond the neighbours (docs/protocol/srp.md §21). All other connections come from those that there are, so a peer whose neighbours are gone, are cut
- * off with it, or are all one attacker's, would stay so. Once a minute an address of the {@link AddressBook} is asked whether it is there, and one whose
+ * off with it, or are all one attacker's, would stay so. After a minute, and then usually once a minute, an address of the {@link AddressBook} is asked whether it is there, and one whose
  * cache is not ours becomes a neighbour. A peer that has few neighbours and no seed connects to whoever the book has.
  */
 public final class Scouts {

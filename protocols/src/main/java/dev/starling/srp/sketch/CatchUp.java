@@ -1,6 +1,7 @@
 package dev.starling.srp.sketch;
 
 import dev.starling.core.Bytes;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,15 @@ public final class CatchUp {
     /** So long after a source was taken there may be another. */
     private static final long ANOTHER_NS = 4000 * MS;
 
+    /** While packets flow, one in so many of those who have about as many as we is compared with: it may lack one of ours. */
+    private static final int EQUALS_EVERY = 8;
+
     private @Nullable Bytes source;
     private long takenNs = Long.MIN_VALUE;
+
+    /** Apart from {@link #takenNs}, which whoever asks can renew. */
+    private long drawnNs = Long.MIN_VALUE;
+
     private int inRow;
     private long gainedNs = Long.MIN_VALUE;
 
@@ -42,16 +50,34 @@ public final class CatchUp {
      * @param ahead how many packets more than we it says that it has
      * @param drawn whether we have chosen it: among those who ask, an attacker would always be the first
      */
-    public boolean admits(Bytes peerId, long ahead, boolean drawn, long nowNs) {
-        boolean flowing = inRow == MUCH && hasGainedSince(nowNs - NEXT_NS);
-        if (!flowing && ahead < MUCH) {
+    public boolean admits(Bytes peerId, long ahead, boolean drawn, long nowNs, RandomGenerator random) {
+        boolean flowing = nowNs < flowEndNs();
+        if (ahead < MUCH && (!flowing || ahead <= -MUCH || random.nextInt(EQUALS_EVERY) == 0)) {
             return true;
         }
-        if (takenNs <= nowNs - ANOTHER_NS && (drawn || !flowing)) {
+        if (flowing) {
+            boolean due = drawn && drawnNs <= nowNs - ANOTHER_NS;
+            drawnNs = due ? nowNs : drawnNs;
+            return due;
+        }
+        if (takenNs <= nowNs - ANOTHER_NS) {
+            drawnNs = source == null ? nowNs : drawnNs;
             source = peerId;
             takenNs = nowNs;
-            return true;
         }
-        return !flowing && (peerId.equals(source) || takenNs <= nowNs - FIRST_NS);
+        return isSource(peerId) || nowNs >= freeNs();
+    }
+
+    public boolean isSource(Bytes peerId) {
+        return peerId.equals(source);
+    }
+
+    /** From when on nobody has to wait, unless more packets come. */
+    public long freeNs() {
+        return inRow == MUCH && gainedNs > takenNs ? flowEndNs() : takenNs + FIRST_NS;
+    }
+
+    private long flowEndNs() {
+        return inRow == MUCH ? gainedNs + NEXT_NS : Long.MIN_VALUE;
     }
 }
