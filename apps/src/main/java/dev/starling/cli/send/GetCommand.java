@@ -45,7 +45,8 @@ public final class GetCommand extends CliCommand {
     /** As magic-wormhole's programs say it. */
     private static final String UNWANTED = "transfer rejected";
 
-    private static final String KEPT = "what has come is kept: the same command goes on, also with a new code";
+    private static final String KEPT =
+            "what has come is kept: the same command goes on, also with a new code, while names and sizes stay the same";
 
     @Parameters(arity = "0..1", paramLabel = "CODE", description = "The code; asked for where it is left out.")
     private @Nullable String code;

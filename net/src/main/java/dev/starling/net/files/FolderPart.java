@@ -48,6 +48,7 @@ final class FolderPart implements Store.Part {
             new OpenChannels(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
     private final BitSet present = new BitSet();
     private final FileChannel pieces;
+    private final boolean resumed;
     /** Once it has its place: whoever changes it then changes what others get. */
     private @Nullable Unchanged unchanged;
 
@@ -61,7 +62,8 @@ final class FolderPart implements Store.Part {
         pieces = FileChannel.open(record, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             alone();
-            if (!isKnown()) {
+            resumed = isKnown();
+            if (!resumed) {
                 if (Files.exists(part) && pieces.size() > HEAD_BYTES) {
                     throw new PeerException(
                             PeerException.Code.STORAGE,
@@ -270,12 +272,14 @@ final class FolderPart implements Store.Part {
         place.writeLock().lock();
         try {
             for (Listing.Entry entry : listing.entries()) {
-                if (!entry.folder() && (entry.bytes() == 0 || !present.isEmpty())) {
+                if (!entry.folder() && (entry.bytes() == 0 || resumed)) {
                     files.use(file(entry), channel -> {
                         // What an earlier attempt has lost at a file's end was read as zeros, and may have been right.
                         if (channel.size() < entry.bytes()) {
                             channel.write(ByteBuffer.allocate(1), entry.bytes() - 1);
                         }
+                        // No piece checks what was added behind it meanwhile.
+                        channel.truncate(entry.bytes());
                     });
                 }
             }

@@ -217,4 +217,21 @@ class DownloadFolderTest {
         }
         assertThat(folder.resolve("image")).hasBinaryContent(content);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void what_was_appended_to_a_part_between_two_attempts_is_not_in_the_file(boolean recorded) throws IOException {
+        try (Store.Part part = DownloadFolder.of(folder, "nest").part(nest("a"))) {
+            part.write(0, HELLO, 0, HELLO.length);
+            if (recorded) {
+                part.has(0);
+            }
+        }
+        Files.writeString(folder.resolve("nest.part/a"), "hello and more");
+        try (Store.Part part = DownloadFolder.of(folder, "nest").part(nest("a"))) {
+            part.write(0, HELLO, 0, HELLO.length);
+            part.finish();
+        }
+        assertThat(folder.resolve("nest/a")).hasBinaryContent(HELLO);
+    }
 }
