@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Holders {
     private static final long MS = 1_000_000L;
-    private static final int PUBLICATIONS_MAX = 256;
+
+    /** Of own messages, more than a usual cache holds. */
+    private static final int PUBLISHED_IDS_MAX = 32_768;
+
     private static final int WATCHES_MAX = 64;
     private static final int PEERS_AT_ONCE = 4;
     private static final int IDS_AT_ONCE = 48;
@@ -62,6 +65,7 @@ final class Holders {
     private @Nullable Comparisons comparisons;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     private final Map<Long, Watch> watches = new LinkedHashMap<>();
+    private int publishedIds;
 
     Holders(SrpContext context, Contacts contacts, Publisher publisher) {
         this.context = context;
@@ -75,16 +79,20 @@ final class Holders {
 
     /** The latest own messages can be watched. */
     void published(long token, List<Bytes> ids) {
-        if (publications.size() >= PUBLICATIONS_MAX) {
-            publications.pollFirstEntry();
+        List<Bytes> before = publications.put(token, ids);
+        publishedIds += ids.size() - (before == null ? 0 : before.size());
+        while (publishedIds > PUBLISHED_IDS_MAX && publications.size() > 1) {
+            publishedIds -= publications.pollFirstEntry().getValue().size();
         }
-        publications.put(token, ids);
     }
 
     void watch(long token) {
         List<Bytes> ids = publications.get(token);
         if (ids == null) {
-            context.emit(new SrpEvent.Failed(token, "the publication is not known any more"));
+            context.emit(new SrpEvent.Failed(
+                    token,
+                    "the publication is not known any more: ask for its holders within " + PUBLISHED_IDS_MAX
+                            + " packets"));
             return;
         }
         if (watches.size() >= WATCHES_MAX) {

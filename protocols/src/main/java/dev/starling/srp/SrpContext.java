@@ -212,9 +212,9 @@ final class SrpContext {
         return queue.waiting(peer.endpoint, as) >= BACKLOG;
     }
 
-    /** Whether much waits for its turn although its path would take it. */
+    /** Whether much waits for its turn although its path would take it. Openers wait for a rate of their own, and hold up nothing. */
     boolean isSendingAllItMay() {
-        return queue.waiting() >= QUEUE_LOW && queue.anyReady();
+        return queue.waiting() - queue.waiting(SendClass.OPENER) >= QUEUE_LOW && queue.anyReadyButOpeners();
     }
 
     /** Nobody answers at this endpoint any more: what waits for it is dropped, and counted. */

@@ -21,7 +21,11 @@ class IntroductionsTest {
     }
 
     private static SrpPacket intro(Lan lan, Puppet by, Bytes about, Endpoint at) {
-        SrpBody.Intro body = new SrpBody.Intro(about, by.id, false, 31, at.ip(), at.port(), null);
+        return intro(lan, by, about, at, NatType.UNRESTRICTED);
+    }
+
+    private static SrpPacket intro(Lan lan, Puppet by, Bytes about, Endpoint at, NatType nat) {
+        SrpBody.Intro body = new SrpBody.Intro(about, by.id, false, nat.bits(), at.ip(), at.port(), null);
         return by.control(SrpType.INTRO, body)
                 .with()
                 .clusterId(Lan.KEYS.clusterId())
@@ -251,5 +255,24 @@ class IntroductionsTest {
         }
         assertThat(others.stream().filter(other -> !other.got.isEmpty())).hasSize(1);
         assertThat(node.count("rejected.enough-peers")).isEqualTo(5);
+    }
+
+    @Test
+    void a_message_does_not_wait_for_the_thousands_of_datagrams_of_traversals() {
+        Lan lan = Lan.of(1, 1, SrpConfig.DEFAULT);
+        Lan.Node node = lan.nodes.getLast();
+        // Nothing comes in at its probe socket, as behind a NAT that filters by port.
+        lan.filter =
+                send -> send.socket() != SrpMachine.PROBE || !send.to().ip().equals(node.main.ip());
+        lan.run(15 * SECOND);
+        Puppet by = new Puppet(lan, 1).meet(node);
+        for (Puppet hard : List.of(new Puppet(lan, 2), new Puppet(lan, 3))) {
+            by.say(node, intro(lan, by, hard.id, hard.at, NatType.ENDPOINT_RESTRICTED));
+        }
+        assertThat(lan.runUntil(() -> node.count("out.opener") > 0, SECOND)).isTrue();
+        lan.run(200 * Lan.MS);
+        node.command(new SrpCommand.Publish(1, Lan.KEYS, null, Bytes.utf8("now"), null, 0, false));
+        lan.run(30 * Lan.MS);
+        assertThat(by.got(SrpType.PUBLISH)).hasSize(1);
     }
 }

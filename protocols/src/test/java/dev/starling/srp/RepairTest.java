@@ -239,4 +239,17 @@ class RepairTest {
         lan.run(SECOND);
         assertThat(puppet.got(SrpType.PUBLISH)).hasSize(1);
     }
+
+    @Test
+    void holders_of_the_first_of_many_messages_can_still_be_asked_for() {
+        Lan few = Lan.of(1, 1, SrpConfig.DEFAULT);
+        few.run(5 * SECOND);
+        Lan.Node by = few.nodes.getLast();
+        for (int token = 0; token < 300; token++) {
+            by.command(new SrpCommand.Publish(token, Lan.KEYS, null, Bytes.utf8("word"), null, 0, false));
+        }
+        by.command(new SrpCommand.Confirm(0));
+        few.run(5 * SECOND);
+        assertThat(by.all(SrpEvent.Holders.class)).contains(new SrpEvent.Holders(0, 2));
+    }
 }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands under way, by token. Bounded: the oldest publication is forgotten beyond the limit. */
 final class Requests {
-    private static final int PUBLICATIONS_MAX = 1024;
+    /** As many as can wait to be sent. */
+    private static final int PUBLICATIONS_MAX = 8192;
     /** More than the send queue and the commands on their way to it hold. */
     private static final int STREAMS_MAX = 65_536;
 

@@ -127,13 +127,16 @@ public final class SendQueue {
         if (waiting == 0) {
             return true;
         }
-        return !anyReady() && blocked.nextNs() > nowNs && !destinations.containsKey(to);
+        return !anyReadyButOpeners()
+                && !lanes[SendClass.OPENER.ordinal()].ready()
+                && blocked.nextNs() > nowNs
+                && !destinations.containsKey(to);
     }
 
     /** Whether anything waits that its destination would take now. */
-    public boolean anyReady() {
+    public boolean anyReadyButOpeners() {
         for (SendLane lane : lanes) {
-            if (lane.ready()) {
+            if (lane.of() != SendClass.OPENER && lane.ready()) {
                 return true;
             }
         }
