@@ -90,6 +90,7 @@ final class Greetings {
         }
         KnownPeer known = context.peers.at(to);
         int flags = flags() | (known != null && feeds.isFeeder(known) ? Greeting.FEED_ME : 0);
+        flags |= context.evictions.any(context.now()) ? Greeting.FULL : 0;
         Greeting greeting = new Greeting(flags, tokenFor(to), Greeting.bits(to.ip()), Greeting.bits(self()));
         pong.usr1(greeting.encode());
         if (asked.has(Greeting.PROVE)) {
@@ -135,6 +136,7 @@ final class Greetings {
     void told(KnownPeer peer, SrpPacket pong, Proof proof) {
         Greeting greeting = SrpContext.marked(pong) ? Greeting.decode(pong.usr1()) : null;
         peer.proof = proof;
+        peer.full = greeting != null && greeting.has(Greeting.FULL);
         peer.token = greeting == null ? 0 : greeting.token();
         context.peers.choosesFeeders(
                 peer, greeting != null && peer.takesNotes() && greeting.has(Greeting.CHOOSES_FEEDERS));

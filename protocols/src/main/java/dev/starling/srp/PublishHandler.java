@@ -171,6 +171,7 @@ final class PublishHandler {
                 if (!evicted.isEmpty()) {
                     // Else a replay of what was evicted would be delivered again (§16).
                     evicted.forEach(id -> context.seenPackets.remember(id, context.now() + FORGOTTEN_NS));
+                    evicted.forEach(id -> context.evictions.add(id, context.now() + FORGOTTEN_NS));
                     context.emit(new SrpEvent.Removed(evicted));
                 }
             }

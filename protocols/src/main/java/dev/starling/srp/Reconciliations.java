@@ -34,6 +34,9 @@ final class Reconciliations {
     /** Caches that differ by more than these tell are compared by summaries. */
     private static final int SYMBOLS_MAX = 16_384;
 
+    /** So many of the youngest packets that it lacks go to a full cache unasked; it asks for the others, unless it has evicted them. */
+    private static final int UNASKED_MAX = 32;
+
     private static final int OPEN_MAX = 16;
     private static final int ATTEMPTS_MAX = 4;
     /** How long the rest of the symbols is waited for, and how long those that were asked for. */
@@ -124,7 +127,10 @@ final class Reconciliations {
         }
         long least = Math.abs((long) probe.packets() - ours);
         long differences = Math.clamp(context.cache.tally().differences(probe.tally()), least, least + 2L * ours);
-        if (differences > SYMBOLS_MAX / 2) {
+        // Summaries would hand a full cache all that it has evicted, so symbols are tried wherever they might do.
+        if (peer.full || context.evictions.any(context.now())
+                ? least > SYMBOLS_MAX * 2 / 3
+                : differences > SYMBOLS_MAX / 2) {
             bySummaries.accept(peer);
             return;
         }
@@ -234,9 +240,11 @@ final class Reconciliations {
     }
 
     private void settle(KnownPeer peer, long salt, Sketch.Difference difference) {
-        List<Long> names = difference.theirs();
-        boolean giving = handovers.plan(peer, difference.ours());
-        lastDifference = names.size() + (giving ? 0 : difference.ours().size());
+        List<Long> names = context.evictions.others(difference.theirs(), salt, context.now());
+        List<Bytes> ours = difference.ours();
+        int withheld = peer.full ? Math.max(0, ours.size() - UNASKED_MAX) : 0;
+        boolean giving = handovers.plan(peer, ours.subList(withheld, ours.size()));
+        lastDifference = difference.theirs().size() + (giving ? withheld : ours.size());
         for (int at = 0; at < names.size(); at += Note.NAMES_MAX) {
             List<Long> some = names.subList(at, Math.min(names.size(), at + Note.NAMES_MAX));
             context.send(peer, new Note.Want(salt, some), SendClass.CONTROL);

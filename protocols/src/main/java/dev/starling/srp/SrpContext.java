@@ -7,6 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.ComposedIds;
+import dev.starling.srp.cache.Evictions;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
@@ -58,6 +59,7 @@ final class SrpContext {
     final AddressBudget budget;
     final ReceiveRates rates;
     private final ReferenceQuota referenceQuota;
+    final Evictions evictions = new Evictions();
     final ComposedIds composed = new ComposedIds();
     final Groups groups = new Groups();
 

@@ -151,4 +151,18 @@ class ReconciliationsTest {
         assertThat(seeds).anyMatch(seed -> seed.count("out.publish") > 0);
         assertThat(newcomer.machine.cachePackets()).isEqualTo(200);
     }
+
+    @Test
+    void a_full_cache_is_not_sent_again_and_again_what_it_has_evicted_but_gets_what_is_new() {
+        Lan.Node full =
+                lan.seedNode(SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(200 * 512)));
+        Lan.Node other = lan.seedNode();
+        hold(other, "old", 2000);
+        full.command(new SrpCommand.AddBootstrap(other.main));
+        lan.run(1200 * SECOND);
+        assertThat(full.count("in.publish")).isBetween(2000L, 2300L);
+        hold(other, "new", 100);
+        lan.run(600 * SECOND);
+        assertThat(full.all(SrpEvent.Stored.class)).hasSize(2100);
+    }
 }

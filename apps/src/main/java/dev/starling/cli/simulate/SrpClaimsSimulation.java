@@ -46,6 +46,12 @@ final class SrpClaimsSimulation extends Simulation {
     private List<Integer> sizes = List.of();
 
     @Option(
+            names = "--flooded",
+            paramLabel = "N",
+            description = "Peers of the day with full caches, 14 MB of heap each. Default: ${DEFAULT-VALUE}.")
+    private int flooded = 48;
+
+    @Option(
             names = "--flock",
             paramLabel = "N",
             description = "Instead: one message among so many peers, and no page; each takes up to 300 kB of heap.")
@@ -70,6 +76,7 @@ final class SrpClaimsSimulation extends Simulation {
                 Set.copyOf(FigureTable.parts(List.of(Claims.Part.values()), only)),
                 peers(),
                 sizes.isEmpty() ? List.of(1024) : sizes,
+                flooded,
                 firstSeed,
                 runs);
         Path folder = report.toAbsolutePath().getParent();

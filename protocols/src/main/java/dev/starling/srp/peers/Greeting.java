@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What Starling peers tell each other in usr1 of PING and PONG, which others ignore (docs/protocol/srp.md §17).
  *
- * @param flags {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT}
+ * @param flags {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT}, {@link #FULL}
  * @param token in a PONG: what notes to its sender begin with; else 0
  * @param seen in a PONG with a proof: the IPv4 address that the PING came from; else 0
  * @param own the same: the sender's public address, 0 while it does not know it
@@ -29,6 +29,9 @@ public record Greeting(int flags, long token, int seen, int own) {
 
     /** In a PING: the PONG is to tell how many datagrams have come from the asker, unless it is to prove. */
     public static final int COUNT = 8;
+
+    /** In a PONG: the sender has had to evict packets, and would drop much of what it lacks. */
+    public static final int FULL = 16;
 
     private static final byte VERSION = 2;
     private static final int PING_BYTES = 2;

@@ -79,6 +79,9 @@ public final class KnownPeer {
     /** How many its cache has, as it said last. */
     public long packets;
 
+    /** Whether it has had to evict some. */
+    public boolean full;
+
     /** The comparison of its cache with ours. */
     public final Comparison comparison = new Comparison();
 

@@ -172,6 +172,18 @@ public final class Sketch {
         return found;
     }
 
+    /** Those of these names that no id has. */
+    public List<Long> lacking(Collection<Long> wanted) {
+        Set<Long> left = new LinkedHashSet<>(wanted);
+        BitSet sieve = sieve(left);
+        for (long name : names) {
+            if (sieve.get(hole(name))) {
+                left.remove(name);
+            }
+        }
+        return List.copyOf(left);
+    }
+
     /** Few names of a cache are wanted: this spares most others the look into a set. */
     private static BitSet sieve(Set<Long> wanted) {
         BitSet sieve = new BitSet(SIEVE_HOLES);

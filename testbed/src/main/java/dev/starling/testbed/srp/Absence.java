@@ -16,11 +16,10 @@ import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bob publishes and leaves for good; a day later Alice comes for the first time. Everybody else is there for eight hours a day, with a state
@@ -59,16 +58,17 @@ final class Absence {
 
     /** Somebody with a state folder. */
     private static final class Person {
-        final Identity identity;
+        /** Has the identity and the address, and never runs: a life that is over would keep its cache in memory. */
+        final Resident home;
+
         final ClusterKeys group;
         final Map<Bytes, SrpPacket> folder = new LinkedHashMap<>();
         boolean returns;
+        boolean isThere;
+        boolean isGoneForGood;
 
-        @Nullable
-        Resident life;
-
-        Person(Identity identity, ClusterKeys group) {
-            this.identity = identity;
+        Person(Resident home, ClusterKeys group) {
+            this.home = home;
             this.group = group;
         }
     }
@@ -79,6 +79,8 @@ final class Absence {
     private final List<ClusterKeys> groups = new ArrayList<>();
     private final List<Bytes> lasting = new ArrayList<>();
     private final List<Bytes> ending = new ArrayList<>();
+    // Looked up, never iterated.
+    private final Map<Bytes, SrpPacket> firstCopies = new HashMap<>();
     private long transmissions;
 
     private Absence(long seed) {
@@ -111,7 +113,9 @@ final class Absence {
             if (i % GROUP_MEMBERS == 0) {
                 groups.add(ClusterKeys.derive("absence", "group " + i));
             }
-            Person person = new Person(Identity.generate(town.random), groups.getLast());
+            Resident home = town.resident(Identity.generate(town.random), config, NatKind.OPEN, null);
+            home.kill();
+            Person person = new Person(home, groups.getLast());
             person.returns = i % 3 != 0;
             people.add(person);
             // Each has an hour of the day at which to come; a third are there already.
@@ -149,25 +153,40 @@ final class Absence {
     }
 
     private void come(Person person, int forS) {
-        Resident before = person.life;
-        if (before != null && (before.goneNs == Long.MAX_VALUE || !person.returns)) {
+        if (person.isThere || person.isGoneForGood) {
             return;
         }
-        Resident life = town.resident(person.identity, config, NatKind.OPEN, before);
+        Resident life = town.resident(person.home.identity, config, NatKind.OPEN, person.home);
         life.watcher = event -> {
             if (event instanceof SrpEvent.Stored stored) {
-                person.folder.put(stored.packet().packetId(), life.machine.forStore(stored.packet()));
+                SrpPacket kept = sharingBytes(life.machine.forStore(stored.packet()));
+                person.folder.put(kept.packetId(), kept);
             } else if (event instanceof SrpEvent.Removed removed) {
                 removed.packetIds().forEach(person.folder::remove);
             }
         };
-        person.life = life;
+        person.isThere = true;
         town.start(life, new SrpState(List.of(), List.copyOf(person.folder.values()), 0), person.group);
         after(forS, () -> {
             transmissions += life.count("out.publish");
             town.residents.remove(life);
             life.kill();
+            person.isThere = false;
+            if (!person.returns) {
+                person.isGoneForGood = true;
+                person.folder.clear();
+            }
         });
+    }
+
+    /** An equal packet: a thousand folders of 16 MB fit into memory only where their copies have the same arrays. */
+    private SrpPacket sharingBytes(SrpPacket packet) {
+        return firstCopies
+                .computeIfAbsent(packet.packetId(), id -> packet)
+                .with()
+                .hops(packet.hops())
+                .ttlMs(packet.ttlMs())
+                .build();
     }
 
     private Resident visitor() {
@@ -208,9 +227,7 @@ final class Absence {
     }
 
     private List<Person> there() {
-        return people.stream()
-                .filter(person -> person.life != null && Objects.requireNonNull(person.life).goneNs == Long.MAX_VALUE)
-                .toList();
+        return people.stream().filter(person -> person.isThere).toList();
     }
 
     private double replication() {

@@ -29,8 +29,7 @@ public final class Claims {
     private static final int ABSENT_TIMES = 8;
     private static final int FLOCK_MAX = 1_000_000;
     private static final int LETTERS = 1000;
-    private static final int FLOODED_PEERS = 48;
-    private static final int FLOODED_LETTERS = 48;
+
     private static final long FLOOD_BYTES = 20_000_000;
     private static final int CURVE_STEPS = 50;
     private static final double CURVE_S = 2;
@@ -51,8 +50,9 @@ public final class Claims {
      * @param peers of the document's experiment; the long absence has eight times as many
      * @param runs of that experiment; dearer ones get fewer
      * @param larger sizes at which spread and churn are run as well
+     * @param flooded peers of the long absence with full caches
      */
-    public record Plan(Set<Part> parts, int peers, List<Integer> larger, long firstSeed, int runs) {
+    public record Plan(Set<Part> parts, int peers, List<Integer> larger, int flooded, long firstSeed, int runs) {
         private static final int PEERS_MIN = 8;
         /** As many as a seed keeps. */
         private static final int PEERS_MAX = 16_384;
@@ -60,12 +60,12 @@ public final class Claims {
         public Plan {
             parts = Set.copyOf(parts);
             larger = List.copyOf(larger);
-            IntStream.concat(IntStream.of(peers), larger.stream().mapToInt(size -> size))
+            IntStream.concat(IntStream.of(peers, flooded), larger.stream().mapToInt(size -> size))
                     .filter(size -> size < PEERS_MIN || size > PEERS_MAX)
                     .findFirst()
                     .ifPresent(size -> {
-                        throw new IllegalArgumentException(
-                                "--peers and --sizes take " + PEERS_MIN + " to " + PEERS_MAX + ", not " + size);
+                        throw new IllegalArgumentException("--peers, --sizes and --flooded take " + PEERS_MIN + " to "
+                                + PEERS_MAX + ", not " + size);
                     });
         }
 
@@ -78,7 +78,8 @@ public final class Claims {
                             .collect(Collectors.joining(","))
                     + " --peers " + peers + " --sizes "
                     + sizes().stream().map(String::valueOf).collect(Collectors.joining(","))
-                    + " --runs " + runs + " --seed " + firstSeed;
+                    + (parts.contains(Part.ABSENCE) ? " --flooded " + flooded : "") + " --runs " + runs + " --seed "
+                    + firstSeed;
         }
 
         private List<Integer> sizes() {
@@ -256,10 +257,10 @@ public final class Claims {
         int peers = ABSENT_TIMES * plan.peers();
         int letters = Math.min(LETTERS, peers);
         Plot.Curve quiet = day("absence", among(peers), letters, seed -> Absence.run(peers, letters, 0, seed));
-        int flooded = Math.min(FLOODED_PEERS, peers);
+        int flooded = plan.flooded();
+        int amidFlood = Math.min(LETTERS, flooded);
         String full = Figure.number(flooded) + " peers, caches full: ";
-        Plot.Curve crowded =
-                day("full", full, FLOODED_LETTERS, seed -> Absence.run(flooded, FLOODED_LETTERS, FLOOD_BYTES, seed));
+        Plot.Curve crowded = day("full", full, amidFlood, seed -> Absence.run(flooded, amidFlood, FLOOD_BYTES, seed));
         plots.add(new Plot(
                 "Peers that hold a packet, of those that are there",
                 "hours since it was published",

@@ -14,7 +14,7 @@ class ClaimsTest {
     @Test
     void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
         List<Figure> told = new ArrayList<>();
-        Claims.Plan plan = new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 1, 1);
+        Claims.Plan plan = new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 48, 1, 1);
         Findings findings = Claims.run(plan, Progress.NONE, told::add);
         assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
         assertThat(findings.html(plan))
