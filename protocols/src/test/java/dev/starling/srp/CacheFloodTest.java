@@ -115,4 +115,13 @@ final class CacheFloodTest {
         honest(12_000, 1, false);
         assertThat(surviving()).isEqualTo(1.0);
     }
+
+    @Test
+    void a_small_cluster_outlives_the_floods_that_its_own_senders_pass_on() {
+        honest(600, 1, false);
+        for (int i = 0; i < 2 * PACKETS_16_MB; i++) {
+            insert("flood" + i, PacketCacheTest.id("flooding" + i % 8), false, 100 + i % 3);
+        }
+        assertThat(surviving()).isEqualTo(1.0);
+    }
 }

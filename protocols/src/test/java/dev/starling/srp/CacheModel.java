@@ -18,6 +18,7 @@ final class CacheModel {
         final @Nullable IpAddress sender;
         final long insertedNs;
         boolean own;
+        boolean spared;
         final long lifetimeNs;
 
         Entry(SrpPacket packet, @Nullable IpAddress sender, long insertedNs, boolean own, long lifetimeNs) {
@@ -69,7 +70,7 @@ final class CacheModel {
         Entry ofSender = oldest(sameSender);
         Entry ofCluster = oldest(sameCluster);
         if (!newcomer.own && ofSender != null && charged(sameSender) + newcomer.charge() > senderShare) {
-            return ofSender;
+            return payment(sameSender);
         }
         if (!newcomer.own && ofCluster != null && charged(sameCluster) + newcomer.charge() > clusterShare) {
             return ofCluster;
@@ -86,7 +87,7 @@ final class CacheModel {
     }
 
     private @Nullable Entry furthestBeyondItsShare() {
-        Entry worst = null;
+        Predicate<Entry> worst = null;
         double worstRatio = 1;
         Set<IpAddress> senders = new LinkedHashSet<>();
         Set<Bytes> clusters = new LinkedHashSet<>();
@@ -100,17 +101,36 @@ final class CacheModel {
             Predicate<Entry> its = e -> !e.own && sender.equals(e.sender);
             if (charged(its) / senderShare > worstRatio) {
                 worstRatio = charged(its) / senderShare;
-                worst = oldest(its);
+                worst = its;
             }
         }
         for (Bytes cluster : clusters) {
             Predicate<Entry> its = e -> !e.own && e.packet.clusterId().equals(cluster);
             if (charged(its) / clusterShare > worstRatio) {
                 worstRatio = charged(its) / clusterShare;
-                worst = oldest(its);
+                worst = its;
             }
         }
-        return worst;
+        return worst == null ? null : payment(worst);
+    }
+
+    private Entry payment(Predicate<Entry> payer) {
+        if (isOfSmallCluster(oldest(payer))) {
+            for (Entry next : entries.stream().filter(payer.and(e -> !e.spared)).toList()) {
+                if (!isOfSmallCluster(next)) {
+                    return next;
+                }
+                if (charged(payer.and(e -> e.spared)) + next.charge() > senderShare / 2) {
+                    break;
+                }
+                next.spared = true;
+            }
+        }
+        return oldest(payer);
+    }
+
+    private boolean isOfSmallCluster(Entry entry) {
+        return charged(e -> !e.own && e.packet.clusterId().equals(entry.packet.clusterId())) < senderShare;
     }
 
     private @Nullable Entry oldest(Predicate<Entry> which) {
@@ -131,6 +151,7 @@ final class CacheModel {
 
     void mark(Bytes clusterId, boolean own) {
         for (Entry e : entries) {
+            e.spared = false;
             if (e.packet.clusterId().equals(clusterId)) {
                 e.own = own;
             }

@@ -1,5 +1,6 @@
 package dev.starling.srp.cache;
 
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Entries of the cache from the oldest to the youngest, linked through themselves, with the room that they take. */
@@ -22,6 +23,11 @@ final class CacheList<P> {
     private @Nullable CacheEntry<P> last;
     private long charged;
 
+    /** All up to this one have been passed over by {@link #firstBut}; and the room that they take. */
+    private @Nullable CacheEntry<P> lastSpared;
+
+    private long spared;
+
     CacheList(Slot slot) {
         older = 2 * slot.ordinal();
         younger = older + 1;
@@ -31,6 +37,27 @@ final class CacheList<P> {
     @Nullable
     CacheEntry<P> first() {
         return first;
+    }
+
+    /**
+     * The oldest that is not to be spared, unless those before it take more than so many bytes or there is none: then the oldest of all. One that has been
+     * passed over is not looked at again until it is the oldest, so that a call costs a few steps in the mean.
+     */
+    @Nullable
+    CacheEntry<P> firstBut(Predicate<CacheEntry<P>> toSpare, long sparedMax) {
+        if (first == null || !toSpare.test(first)) {
+            return first;
+        }
+        CacheEntry<P> next = lastSpared == null ? first : lastSpared.around[younger];
+        while (next != null && toSpare.test(next)) {
+            if (spared + next.charge > sparedMax) {
+                return first;
+            }
+            spared += next.charge;
+            lastSpared = next;
+            next = next.around[younger];
+        }
+        return next == null ? first : next;
     }
 
     boolean isEmpty() {
@@ -58,6 +85,10 @@ final class CacheList<P> {
     void remove(CacheEntry<P> entry) {
         CacheEntry<P> before = entry.around[older];
         CacheEntry<P> after = entry.around[younger];
+        if (lastSpared != null && entry.order() <= lastSpared.order()) {
+            spared -= entry.charge;
+            lastSpared = lastSpared == entry ? before : lastSpared;
+        }
         if (before == null) {
             first = after;
         } else {
@@ -78,5 +109,7 @@ final class CacheList<P> {
         first = null;
         last = null;
         charged = 0;
+        lastSpared = null;
+        spared = 0;
     }
 }

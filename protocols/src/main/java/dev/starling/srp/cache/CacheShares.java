@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * pays for the newcomers of others. Where nobody is beyond its share, a cluster displaces others only until it holds as
  * much as one sender may. So the junk of one cluster never displaces more than that, whether it came before or after, and
  * from however many senders.
+ *
+ * <p>A neighbour hands over letters and floods alike. So a sender pays with packets of large clusters first: those of clusters that hold less than a sender
+ * may are spared, up to half of its share.
  */
 final class CacheShares<P> {
     private final PacketFields<P> fields;
@@ -103,7 +106,7 @@ final class CacheShares<P> {
     CacheEntry<P> victimFor(P newcomer, @Nullable IpAddress from, int charge) {
         CacheList<P> sender = from == null ? null : senders.get(from);
         if (sender != null && sender.charged() + charge > senderShare) {
-            return sender.first();
+            return payment(sender);
         }
         CacheList<P> cluster = clusters.get(fields.clusterId(newcomer));
         if (cluster != null && cluster.charged() + charge > clusterShare) {
@@ -111,7 +114,7 @@ final class CacheShares<P> {
         }
         CacheList<P> borrower = borrower();
         if (borrower != null) {
-            return borrower.first();
+            return payment(borrower);
         }
         return cluster != null && cluster.charged() + charge > senderShare ? cluster.first() : all.first();
     }
@@ -120,7 +123,11 @@ final class CacheShares<P> {
     @Nullable
     CacheEntry<P> victim() {
         CacheList<P> borrower = borrower();
-        return borrower == null ? all.first() : borrower.first();
+        return borrower == null ? all.first() : payment(borrower);
+    }
+
+    private @Nullable CacheEntry<P> payment(CacheList<P> payer) {
+        return payer.firstBut(entry -> chargedTo(fields.clusterId(entry.packet)) < senderShare, senderShare / 2);
     }
 
     /** The one furthest beyond its share; null when nobody is. */
