@@ -20,6 +20,6 @@ public interface Publication {
         return 0;
     }
 
-    /** Waits until at least {@code count} other peers hold it; false when the time is over first. Holders are counted for a peer's latest 8,192 messages, within 32 MiB. */
+    /** Waits until at least {@code count} other peers hold it; false when the time is over first. Holders are counted for a peer's latest 8,192 messages while its cache has them, for 64 at a time. */
     boolean awaitHolders(int count, Duration timeout);
 }

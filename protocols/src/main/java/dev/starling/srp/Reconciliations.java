@@ -227,7 +227,8 @@ final class Reconciliations {
             return;
         }
         int gap = incoming.known.nextClearBit(0);
-        if (gap == SYMBOLS_MAX) {
+        // So many never come whole over a lossy path, where each new packet makes them begin again.
+        if (gap == SYMBOLS_MAX || (count == SYMBOLS_MAX && incoming.attempts + 1 >= ATTEMPTS_MAX)) {
             bySummaries.accept(peer);
         } else if (++incoming.attempts < ATTEMPTS_MAX && open.size() < OPEN_MAX) {
             int end = gap < count ? count : Math.min(SYMBOLS_MAX, count + Math.max(Note.SYMBOLS_MAX, count / 2));

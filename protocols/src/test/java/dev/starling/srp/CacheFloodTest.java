@@ -124,4 +124,13 @@ final class CacheFloodTest {
         }
         assertThat(surviving()).isEqualTo(1.0);
     }
+
+    @Test
+    void what_is_spared_leaves_a_sender_the_room_for_a_message_of_the_largest_size() {
+        honest(14_500, 7, false);
+        for (int i = 0; i < 1600; i++) {
+            insert("brought" + i, PacketCacheTest.id(i < 600 ? "small" : "cluster0"), false, 9);
+        }
+        assertThat(cache.contains(PacketCacheTest.id("brought600"))).isTrue();
+    }
 }

@@ -115,12 +115,13 @@ final class CacheModel {
     }
 
     private Entry payment(Predicate<Entry> payer) {
-        if (isOfSmallCluster(oldest(payer))) {
+        double most = Math.min(senderShare / 2, charged(payer) - senderShare);
+        if (isOfSmallCluster(oldest(payer)) && charged(payer.and(e -> e.spared)) <= most) {
             for (Entry next : entries.stream().filter(payer.and(e -> !e.spared)).toList()) {
                 if (!isOfSmallCluster(next)) {
                     return next;
                 }
-                if (charged(payer.and(e -> e.spared)) + next.charge() > senderShare / 2) {
+                if (charged(payer.and(e -> e.spared)) + next.charge() > most) {
                     break;
                 }
                 next.spared = true;

@@ -165,4 +165,22 @@ class ReconciliationsTest {
         lan.run(600 * SECOND);
         assertThat(full.all(SrpEvent.Stored.class)).hasSize(2100);
     }
+
+    @Test
+    void a_full_cache_that_has_little_in_common_catches_up_although_its_symbols_never_come_whole() {
+        Lan.Node full =
+                lan.seedNode(SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(7000 * 512)));
+        Lan.Node other = lan.seedNode();
+        hold(full, "one", 7000);
+        hold(other, "other", 7000);
+        new Puppet(lan, 1).say(full, Puppet.opaque("one too many"));
+        Puppet.lose(
+                lan,
+                sent -> sent.packet().type() == SrpType.SYNC
+                        && Note.decode(sent.packet().message()) instanceof Note.Symbols some
+                        && some.from() == Note.SYMBOLS_MAX);
+        full.command(new SrpCommand.AddBootstrap(other.main));
+        assertThat(lan.runUntil(() -> other.machine.cachePackets() > 7500, 20 * SECOND))
+                .isTrue();
+    }
 }

@@ -45,7 +45,7 @@ final class CacheList<P> {
      */
     @Nullable
     CacheEntry<P> firstBut(Predicate<CacheEntry<P>> toSpare, long sparedMax) {
-        if (first == null || !toSpare.test(first)) {
+        if (first == null || spared > sparedMax || !toSpare.test(first)) {
             return first;
         }
         CacheEntry<P> next = lastSpared == null ? first : lastSpared.around[younger];

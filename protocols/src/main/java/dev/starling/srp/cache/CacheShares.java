@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * from however many senders.
  *
  * <p>A neighbour hands over letters and floods alike. So a sender pays with packets of large clusters first: those of clusters that hold less than a sender
- * may are spared, up to half of its share.
+ * may are spared, in the room that it has borrowed and up to half a share. "Oldest" below means after these.
  */
 final class CacheShares<P> {
     private final PacketFields<P> fields;
@@ -127,7 +127,9 @@ final class CacheShares<P> {
     }
 
     private @Nullable CacheEntry<P> payment(CacheList<P> payer) {
-        return payer.firstBut(entry -> chargedTo(fields.clusterId(entry.packet)) < senderShare, senderShare / 2);
+        // Within its share there has to be room for a whole message of the largest size.
+        long sparedMax = Math.min(senderShare / 2, payer.charged() - senderShare);
+        return payer.firstBut(entry -> chargedTo(fields.clusterId(entry.packet)) < senderShare, sparedMax);
     }
 
     /** The one furthest beyond its share; null when nobody is. */

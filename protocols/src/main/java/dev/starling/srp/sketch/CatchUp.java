@@ -74,7 +74,7 @@ public final class CatchUp {
 
     /** From when on nobody has to wait, unless more packets come. */
     public long freeNs() {
-        return inRow == MUCH && gainedNs > takenNs ? flowEndNs() : takenNs + FIRST_NS;
+        return inRow == MUCH && gainedNs > takenNs ? flowEndNs() : Math.max(0, takenNs + FIRST_NS);
     }
 
     private long flowEndNs() {

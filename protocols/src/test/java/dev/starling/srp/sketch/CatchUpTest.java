@@ -67,4 +67,9 @@ class CatchUpTest {
             assertThat(admits(HONEST, -100, false, 1000 * MS)).isTrue();
         }
     }
+
+    @Test
+    void without_a_source_nobody_waits_and_that_moment_is_one_that_a_driver_can_subtract_from() {
+        assertThat(catchUp.freeNs()).isZero();
+    }
 }
