@@ -128,9 +128,8 @@ final class Reconciliations {
         long least = Math.abs((long) probe.packets() - ours);
         long differences = Math.clamp(context.cache.tally().differences(probe.tally()), least, least + 2L * ours);
         // Summaries would hand a full cache all that it has evicted, so symbols are tried wherever they might do.
-        if (peer.full || context.evictions.any(context.now())
-                ? least > SYMBOLS_MAX * 2 / 3
-                : differences > SYMBOLS_MAX / 2) {
+        boolean anyFull = peer.full || context.evictions.any(context.now());
+        if (anyFull ? least > SYMBOLS_MAX * 2 / 3 : differences > SYMBOLS_MAX / 2) {
             bySummaries.accept(peer);
             return;
         }
