@@ -69,7 +69,7 @@ public final class CatchUp {
     }
 
     public boolean isSource(Bytes peerId) {
-        return peerId.equals(source);
+        return source != null && source.equals(peerId);
     }
 
     /** From when on nobody has to wait, unless more packets come. */
