@@ -386,6 +386,7 @@ class NonsenseValuesTest {
                 row("simulate nat-mix --peers 65", "--peers", "not 65"),
                 row("simulate srp-claims --only spread,speed", "--only", "speed"),
                 row("simulate srp-claims --sizes 3", "--sizes", "3"),
+                row("simulate srp-claims --flooded 3", "--flooded", "3"),
                 row("simulate srp-claims --flock 3", "--flock", "3"),
                 row("simulate srp-claims --flock 100 --only spread", "--flock", "--only"),
                 row("simulate srp-claims --report /no/such/folder/claims.html", "--report", "claims.html"),
