@@ -33,8 +33,8 @@
     <module>prelink</module>
     <module>apps</module>
     <module>dist</module>
-    <module>evidence/arch</module>
-    <module>evidence/fuzz</module>
+    <module>evidence/checks/arch</module>
+    <module>evidence/checks/fuzz</module>
   </modules>
 
   <properties>
@@ -534,31 +534,31 @@ version=${project.version}
       </modules>
     </profile>
     <profile>
-      <!-- Live checks against the public reference: evidence/interop/run. -->
+      <!-- Live checks against the public reference: evidence/interop/srp/run. -->
       <id>interop</id>
       <modules>
-        <module>evidence/interop</module>
+        <module>evidence/interop/drivers</module>
       </modules>
     </profile>
     <profile>
-      <!-- The page in a real browser: evidence/browser/run. -->
+      <!-- The page in a real browser: evidence/system/browser/run. -->
       <id>browser</id>
       <modules>
-        <module>evidence/browser</module>
+        <module>evidence/system/browser</module>
       </modules>
     </profile>
     <profile>
-      <!-- Connects without end, and attacks on a process: evidence/endurance/run, evidence/attack/run. -->
+      <!-- Connects without end, and attacks on a process: evidence/system/endurance/run, evidence/system/attack/run. -->
       <id>endurance</id>
       <modules>
-        <module>evidence/endurance</module>
+        <module>evidence/system/endurance</module>
       </modules>
     </profile>
     <profile>
-      <!-- Shared documents beside Yjs: evidence/yjs/run, evidence/yjs/beside, evidence/yjs/bench. -->
+      <!-- Shared documents beside Yjs: evidence/interop/yjs/run, evidence/interop/yjs/beside, evidence/interop/yjs/bench. -->
       <id>yjs</id>
       <modules>
-        <module>evidence/yjs</module>
+        <module>evidence/interop/yjs</module>
       </modules>
     </profile>
     <profile>

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import os from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { Child, endAll } from '../interop/children.mjs'
+import { Child, endAll } from '../lib/children.mjs'
 import { findNode, js } from '../interop/libp2p/peers.mjs'
 
 const { values: args } = parseArgs({

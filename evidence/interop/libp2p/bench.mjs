@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { endAll as endOurs } from '../children.mjs'
-import { findJava } from '../java.mjs'
+import { endAll as endOurs } from '../../lib/children.mjs'
+import { findJava } from '../../lib/java.mjs'
 import { build, findNode, js, starling } from './peers.mjs'
 
 const { values: args } = parseArgs({

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { check, require } from '../checks.mjs'
-import { Child, endAll } from '../children.mjs'
+import { check, require } from '../../lib/checks.mjs'
+import { Child, endAll } from '../../lib/children.mjs'
 import { js } from './peers.mjs'
 
 const launcher = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..', 'starling')

@@ -1,5 +1,5 @@
 // Hosts as people start them: js-libp2p and Starling with their own limits.
-import { require } from '../checks.mjs'
+import { require } from '../../lib/checks.mjs'
 import { js, starling } from './peers.mjs'
 import { Pair } from './scenarios.mjs'
 

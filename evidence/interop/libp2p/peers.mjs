@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Child } from '../children.mjs'
-import { classpath, findJava } from '../java.mjs'
+import { Child } from '../../lib/children.mjs'
+import { classpath, findJava } from '../../lib/java.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
 const OLDEST_NODE = 22
@@ -74,7 +74,7 @@ export function build () {
   starlingCommand = starlingProgram('dev.starling.interop.libp2p.HostMain')
 }
 
-/** Builds and returns the command that runs a class of ../src. */
+/** Builds and returns the command that runs a class of ../drivers/src. */
 export function starlingProgram (main) {
   const java = findJava()
   if (!java) throw new Error('no JDK 25 or newer was found: install one or set JAVA_HOME')

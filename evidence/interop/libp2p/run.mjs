@@ -1,7 +1,7 @@
 // Starling beside js-libp2p on loopback: every combination of transport, security and direction. Started by ./run.
 import { parseArgs } from 'node:util'
-import { check, finish, skip } from '../checks.mjs'
-import { endAll } from '../children.mjs'
+import { check, finish, skip } from '../../lib/checks.mjs'
+import { endAll } from '../../lib/children.mjs'
 import { buildCommands, commands } from './commands.mjs'
 import { certificate } from './certificate.mjs'
 import { eitherWay, tlsOnly, withDefaults } from './defaults.mjs'

@@ -1,5 +1,5 @@
 // What two hosts can do with each other over one connection: the checks, the same for every pair of kinds.
-import { check, require, skip } from '../checks.mjs'
+import { check, require, skip } from '../../lib/checks.mjs'
 
 const MIB = 1 << 20
 const LARGE_MIB = Number(process.env.INTEROP_ECHO_MIB ?? 100)

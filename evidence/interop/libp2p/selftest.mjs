@@ -1,7 +1,7 @@
 // The harness against itself: js-libp2p on both sides, the listener broken on purpose in one way after the other. Exactly
 // the checks that can see the fault have to fail.
-import { check, finish, require, skip } from '../checks.mjs'
-import { endAll } from '../children.mjs'
+import { check, finish, require, skip } from '../../lib/checks.mjs'
+import { endAll } from '../../lib/children.mjs'
 import { findNode, js } from './peers.mjs'
 import { Pair } from './scenarios.mjs'
 

@@ -1,9 +1,9 @@
 // Starling's multicast DNS beside that of js-libp2p, and beside itself over IPv6, on a cable between two namespaces.
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { check, finish, require, skip } from '../checks.mjs'
-import { Child, endAll } from '../children.mjs'
-import { buildPeer, findJava } from '../java.mjs'
+import { check, finish, require, skip } from '../../lib/checks.mjs'
+import { Child, endAll } from '../../lib/children.mjs'
+import { buildPeer, findJava } from '../../lib/java.mjs'
 import { lay, missing } from './namespaces.mjs'
 
 const here = fileURLToPath(import.meta.url)

@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { check, finish, require } from '../../checks.mjs'
-import { endAll } from '../../children.mjs'
+import { check, finish, require } from '../../../lib/checks.mjs'
+import { endAll } from '../../../lib/children.mjs'
 import { Host, findNode, starlingProgram } from '../peers.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { check, finish, require, skip } from '../../checks.mjs'
+import { check, finish, require, skip } from '../../../lib/checks.mjs'
 import { findNode } from '../peers.mjs'
 import { Redis, findServer, startServer } from './redis.mjs'
 

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { check, finish, require } from '../../checks.mjs'
-import { Child, endAll } from '../../children.mjs'
+import { check, finish, require } from '../../../lib/checks.mjs'
+import { Child, endAll } from '../../../lib/children.mjs'
 import { findNode } from '../peers.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))

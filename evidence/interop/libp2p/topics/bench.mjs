@@ -2,7 +2,7 @@
 // alternate within one run. CPU is that of the whole process.
 import os from 'node:os'
 import { parseArgs } from 'node:util'
-import { endAll } from '../../children.mjs'
+import { endAll } from '../../../lib/children.mjs'
 import { js, starling, until } from './hosts.mjs'
 
 const { values: args } = parseArgs({

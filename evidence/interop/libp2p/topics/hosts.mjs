@@ -1,7 +1,7 @@
 // Starts hosts in a topic, several in a process, of either kind.
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { classpath, findJava } from '../../java.mjs'
+import { classpath, findJava } from '../../../lib/java.mjs'
 import { findNode, Host } from '../peers.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))

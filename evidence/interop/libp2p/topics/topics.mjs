@@ -1,6 +1,6 @@
 // Ten hosts of js-libp2p and ten of Starling in one topic, each connected with eight others of both kinds.
-import { check, finish, require } from '../../checks.mjs'
-import { endAll } from '../../children.mjs'
+import { check, finish, require } from '../../../lib/checks.mjs'
+import { endAll } from '../../../lib/children.mjs'
 import { js, starling, until } from './hosts.mjs'
 
 const EACH = 10

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Dials that their caller gives up at any moment, the moment of success among them; evidence/endurance does it by the thousands. */
+/** Dials that their caller gives up at any moment, the moment of success among them; evidence/system/endurance does it by the thousands. */
 @Timeout(120)
 class GivenUpDialsTest {
     private static final Duration SOON = Duration.ofSeconds(20);

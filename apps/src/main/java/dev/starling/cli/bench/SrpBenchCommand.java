@@ -40,7 +40,7 @@ final class SrpBenchCommand extends CliCommand {
             names = "--beside",
             paramLabel = "PORT",
             description = "Also compare with and load a seed of any make that has just been started at 127.0.0.1:PORT."
-                    + " In a checkout, evidence/interop/bench does it with the reference.")
+                    + " In a checkout, evidence/interop/srp/bench does it with the reference.")
     private @Nullable Integer beside;
 
     SrpBenchCommand(Shell shell) {

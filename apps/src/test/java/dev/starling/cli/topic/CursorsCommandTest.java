@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code starling cursors}; in a browser it is looked at by evidence/rooms. */
+/** {@code starling cursors}; in a browser it is looked at by evidence/system/rooms. */
 @Timeout(60)
 class CursorsCommandTest {
     private static String get(String url) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills a writing process with SIGKILL at random moments, then reads its folder: what it called durable is there, byte
  * for byte, and nothing keeps the next one from starting. The number of kills comes from {@code -Dstarling.kills};
- * {@code evidence/crash/run} makes 200.
+ * {@code evidence/system/crash/run} makes 200.
  */
 @DisabledOnOs(OS.WINDOWS)
 class KillTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A real file system that is full, grows, and becomes read-only. Needs a small mount of its own that it may change, named
- * by {@code -Dstarling.smallDisk}; {@code evidence/crash/run} makes one.
+ * by {@code -Dstarling.smallDisk}; {@code evidence/system/crash/run} makes one.
  */
 @EnabledIfSystemProperty(named = "starling.smallDisk", matches = "/.+")
 class SmallDiskTest {

@@ -56,7 +56,7 @@ class NatMatrixTest {
     @Test
     void the_kinds_are_those_of_the_kernels_lab() throws IOException {
         String kinds = Router.ALL.stream().map(Router::word).collect(Collectors.joining(" "));
-        assertThat(Files.readAllLines(Path.of("../evidence/natlab/lab.sh"))).contains("LAB_KINDS='" + kinds + "'");
+        assertThat(Files.readAllLines(Path.of("../evidence/system/nat/lab.sh"))).contains("LAB_KINDS='" + kinds + "'");
     }
 
     @Test
