@@ -32,7 +32,6 @@
     <module>third-party/picocli</module>
     <module>prelink</module>
     <module>apps</module>
-    <module>dist</module>
     <module>evidence/checks/arch</module>
     <module>evidence/checks/fuzz</module>
   </modules>
@@ -75,12 +74,15 @@
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:LabelledBreakTarget:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidValueSetter:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidThrows:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.args>
     <!-- What tests may do besides: pass null, name an address, compare identities, and matters of style. -->
     <errorprone.tests>-XepCompilingTestOnlyCode -Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ByteBufferBackingArray:OFF -Xep:CanonicalDuration:OFF -Xep:ClassCanBeStatic:OFF -Xep:ClosingStandardOutputStreams:OFF -Xep:DefaultCharset:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineFormatString:OFF -Xep:InputStreamSlowMultibyteRead:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:LongDoubleConversion:OFF -Xep:NonApiType:OFF -Xep:ObjectToString:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:ShortCircuitBoolean:OFF -Xep:ThreadPriorityCheck:OFF -Xep:UnnecessaryParentheses:OFF -Xep:VoidUsed:OFF -Xep:WaitNotInLoop:OFF</errorprone.tests>
-    <!-- The launcher builds without tests. Not by maven.test.skip, which leaves the jar of shared tests out as well. -->
-    <starling.testCompile.skip>false</starling.testCompile.skip>
     <chicory.version>1.7.5</chicory.version>
     <surefire.args>-Xmx1g</surefire.args>
     <!-- Two where tests only compute. Where they wait for real sockets, a second process would make them late. -->
     <surefire.forks>1</surefire.forks>
+    <!-- The test tier (CONTRIBUTING.md). The profiles system-tests and all-tests change these three. -->
+    <starling.test.tier>fast</starling.test.tier>
+    <groups/>
+    <excludedGroups>system,slow</excludedGroups>
+    <starling.build.directory>${project.basedir}/target</starling.build.directory>
   </properties>
 
   <dependencyManagement>
@@ -327,77 +329,50 @@
   </dependencies>
 
   <build>
+    <directory>${starling.build.directory}</directory>
+    <outputDirectory>${project.build.directory}/classes</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/test-classes</testOutputDirectory>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <!-- The formatter parses with the compiler of the JVM that runs Maven, so that JVM must be a JDK 25. -->
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
-        <!-- A plain `mvn` on an older Java finds the JDK 25 that is installed. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.3.1</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
+          <proc>none</proc>
           <compilerArgs>
-            <!-- Arguments with a name of their own can be replaced one by one. -->
-            <lint>-Xlint:all,-processing,-requires-automatic</lint>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <checks>-Xplugin:ErrorProne ${errorprone.args}</checks>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <!-- Each compilation is a JVM that ends before its second compiler has paid for itself: a fifth less time. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
+            <!-- Named elements let a profile or a module replace or add single arguments. -->
+            <lint>-Xlint:none</lint>
+            <!-- These apply when javac is forked: its JVM ends before the optimizing compiler pays off. -->
+            <jit>-J-XX:TieredStopAtLevel=1</jit>
+            <collector>-J-XX:+UseSerialGC</collector>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <skip>${starling.testCompile.skip}</skip>
-              <compilerArgs>
-                <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</lint>
-                <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -410,6 +385,9 @@
           <environmentVariables>
             <XDG_RUNTIME_DIR>${project.build.directory}/runtime</XDG_RUNTIME_DIR>
           </environmentVariables>
+          <systemPropertyVariables>
+            <starling.test.tier>${starling.test.tier}</starling.test.tier>
+          </systemPropertyVariables>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <!-- A module's tests take a few minutes at most. What stands still is ended, and so is a test with a @Timeout that does
@@ -421,55 +399,180 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The jar plugin keeps this file if it says the same, and would write its lines in the order of the Java that runs Maven. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>same-order</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <echo file="${project.build.directory}/maven-archiver/pom.properties">artifactId=${project.artifactId}
-groupId=${project.groupId}
-version=${project.version}
-</echo>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <!-- Later ones ask the jar tool of the Java that runs Maven to read module-info, which an older one cannot. -->
         <version>3.0.2</version>
       </plugin>
-      <plugin>
-        <!-- That one writes the time and the user into each jar; without them equal sources make equal jars. -->
-        <groupId>io.github.zlika</groupId>
-        <artifactId>reproducible-build-maven-plugin</artifactId>
-        <version>0.17</version>
-        <configuration>
-          <fixZipExternalFileAttributes>true</fixZipExternalFileAttributes>
-        </configuration>
-        <executions>
-          <execution>
-            <id>same-bytes</id>
-            <phase>package</phase>
-            <goals>
-              <goal>strip-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- When Maven runs on an older Java, an installed JDK 25 compiles the code and runs the tests. -->
+      <id>older-java</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The tests that use real sockets, processes or the wall clock, and that `mvn verify` leaves out. -->
+      <id>system-tests</id>
+      <properties>
+        <groups>system</groups>
+        <excludedGroups>slow</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every test, with every seed. -->
+      <id>all-tests</id>
+      <properties>
+        <starling.test.tier>full</starling.test.tier>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!--
+        The launcher's build: main sources only. It does not use maven.test.skip, because that also skips the jars of shared test
+        classes, which other modules declare as dependencies.
+      -->
+      <id>main-only</id>
+      <activation>
+        <property>
+          <name>starling.testCompile.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testResources</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!--
+        Compiler warnings, Error Prone, NullAway and the formatter: `.ci/run lint`. Maven must run on a JDK 25. The profile has its own
+        output folder, so classes from an ordinary build never count as checked.
+      -->
+      <id>lint</id>
+      <properties>
+        <starling.build.directory>${project.basedir}/target/lint</starling.build.directory>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>full</proc>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <lint>-Xlint:all,-processing,-requires-automatic</lint>
+                <errors>-Werror</errors>
+                <policy>-XDcompilePolicy=simple</policy>
+                <stop>--should-stop=ifError=FLOW</stop>
+                <checks>-Xplugin:ErrorProne ${errorprone.args}</checks>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</lint>
+                    <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The zip and the Debian package: `mvn -DskipTests package`, or `-P dist` in a build with tests. -->
+      <id>dist</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <modules>
+        <module>dist</module>
+      </modules>
+    </profile>
     <profile>
       <!--
         What a repository of artifacts wants beside the jars, and a list of all that is inside (target/bom.json). Maven itself has to
@@ -505,6 +608,47 @@ version=${project.version}
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- The jar plugin keeps this file if it says the same, and would write its lines in the order of the Java that runs Maven. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>same-order</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <echo file="${project.build.directory}/maven-archiver/pom.properties">artifactId=${project.artifactId}
+groupId=${project.groupId}
+version=${project.version}
+</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Removes the time and the user name from each jar, so that equal sources give equal jars. -->
+            <groupId>io.github.zlika</groupId>
+            <artifactId>reproducible-build-maven-plugin</artifactId>
+            <version>0.17</version>
+            <configuration>
+              <fixZipExternalFileAttributes>true</fixZipExternalFileAttributes>
+            </configuration>
+            <executions>
+              <execution>
+                <id>same-bytes</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>strip-jar</goal>
                 </goals>
               </execution>
             </executions>
@@ -560,40 +704,6 @@ version=${project.version}
       <modules>
         <module>evidence/interop/yjs</module>
       </modules>
-    </profile>
-    <profile>
-      <!-- The formatter parses with the compiler of the Java that runs Maven, so it needs one that knows the syntax. -->
-      <id>format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-                <trimTrailingWhitespace/>
-                <endWithNewline/>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>verify</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -190,17 +190,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>io.github.zlika</groupId>
-        <artifactId>reproducible-build-maven-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${starling.lib}</outputDirectory>
-          <includes>
-            <include>starling-apps-*.jar</include>
-            <include>bcprov-*.jar</include>
-          </includes>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
   <profiles>
