@@ -1,0 +1,52 @@
+# shellcheck shell=bash
+# The shell library of the evidence scripts. A bash script sources it before it changes its directory or its arguments:
+#
+#   . "$(dirname -- "${BASH_SOURCE[0]}")/../../lib.sh"
+#   need_debian jq
+#   ensure_build
+#   check 'the version is printed' prints '[0-9]' "$STARLING" --version
+#   finish
+#
+# The library sets these variables:
+#
+#   ROOT       the repository
+#   HERE       the folder of the script
+#   WORK       a temporary folder, which is removed when the script ends
+#   STARLING   the launcher under test; the environment may name another one than ROOT/starling
+#
+# Each file in lib/ documents its functions. The library owns the traps for EXIT, HUP, INT and TERM.
+
+ROOT=$(CDPATH='' cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd) || exit 2
+HERE=$(CDPATH='' cd -P -- "$(dirname -- "$0")" && pwd) || exit 2
+SCRIPT=$HERE/${0##*/}
+SCRIPT_ARGUMENTS=("$@")
+SCRIPT_DIRECTORY=$PWD
+export STARLING=${STARLING:-$ROOT/starling}
+export PATH=$PATH:/usr/sbin:/sbin
+# Python scripts import lib/harness.py.
+export PYTHONPATH=$ROOT/evidence/lib${PYTHONPATH:+:$PYTHONPATH} PYTHONDONTWRITEBYTECODE=1
+
+. "$ROOT/evidence/lib/checks.sh"
+. "$ROOT/evidence/lib/processes.sh"
+. "$ROOT/evidence/lib/waiting.sh"
+. "$ROOT/evidence/lib/build.sh"
+. "$ROOT/evidence/lib/junit.sh"
+. "$ROOT/evidence/lib/packages.sh"
+. "$ROOT/evidence/lib/isolation.sh"
+
+# Prints the comment at the top of the script and exits with code 2.
+usage() {
+  sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$SCRIPT" >&2
+  exit 2
+}
+
+# parse_quick "$@" && shift
+# Succeeds if the first argument is --quick. `quick`, checks.mjs and harness.py then report quick mode.
+parse_quick() {
+  export EVIDENCE_QUICK=
+  [[ ${1:-} == --quick ]] || return 1
+  EVIDENCE_QUICK=1
+  isolated || echo 'Quick mode: only a subset of the checks runs.'
+}
+
+quick() { [[ -n ${EVIDENCE_QUICK:-} ]]; }

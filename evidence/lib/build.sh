@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# Finds the JDK and reuses the build.
+
+JDK_VERSION_MIN=25
+STARLING_JARS=$ROOT/apps/target/starling/lib
+
+# Exports JAVA_HOME and JAVA for a JDK that is new enough, or aborts the script.
+find_jdk() {
+  local home version on_path
+  on_path=$(readlink -f "$(type -P javac)" 2>/dev/null) || true
+  for home in "${JAVA_HOME:-}" "${on_path%/bin/javac}" /usr/lib/jvm/* /usr/java/* /opt/* /opt/java/* \
+    "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    [[ -x $home/bin/javac && -r $home/release ]] || continue
+    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
+    if ((${version:-0} >= JDK_VERSION_MIN)); then
+      export JAVA_HOME=$home JAVA=$home/bin/java
+      return
+    fi
+  done
+  abort "no JDK $JDK_VERSION_MIN or newer was found; install one or set JAVA_HOME"
+}
+
+# ensure_build [--train]
+# Lets the launcher build if sources have changed, and keeps later starts from building or training AOT caches.
+# With --train, the launcher first trains all missing AOT caches; scripts that measure time need them.
+ensure_build() {
+  find_jdk
+  isolated && return
+  local mode=(STARLING_NO_TRAINING=1)
+  [[ ${1:-} != --train ]] || mode=(-u STARLING_NO_TRAINING STARLING_RECORD=1)
+  env "${mode[@]}" "$STARLING" --version >/dev/null || abort 'the build failed'
+  export STARLING_NO_BUILD=1 STARLING_NO_TRAINING=1
+}
+
+# outdated STAMP PATH…: succeeds if the stamp file is missing, or if anything at or below the paths is newer.
+outdated() {
+  [[ ! -e $1 || -n $(find "${@:2}" -newer "$1" -print -quit) ]]
+}
+
+# build_driver MODULE [SOURCE_FOLDER]
+# Compiles a module of test programs with javac against the built jars, unless it is up to date, and exports
+# DRIVER_CLASSPATH. javac also compiles the classes that the module uses from SOURCE_FOLDER. Paths are relative to ROOT.
+build_driver() {
+  local sources=$ROOT/$1/src/main/java classes=$ROOT/$1/target/driver fresh=$WORK/driver
+  local more=$ROOT/${2:-$1/src/main/java}
+  ensure_build
+  export DRIVER_CLASSPATH="$classes:$STARLING_JARS/*"
+  outdated "$classes/compiled" "$sources" "$more" "$STARLING_JARS" || return 0
+  mkdir -p "$fresh" "${classes%/*}" && : >"$fresh/compiled"
+  find "$sources" -name '*.java' | sed 's/.*/"&"/' >"$WORK/driver.sources"
+  "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -d "$fresh" -cp "$STARLING_JARS/*" \
+    -sourcepath "$more" "@$WORK/driver.sources" >"$WORK/driver.log" 2>&1 || abort "$1 does not compile" "$WORK/driver.log"
+  rm -rf "$classes"
+  mv "$fresh" "$classes" || abort "$classes cannot be written"
+}
+
+# run_driver JAVA_ARGUMENT…: runs a JVM with DRIVER_CLASSPATH and the access that Netty needs.
+run_driver() {
+  "$JAVA" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$DRIVER_CLASSPATH" "$@"
+}
+
+# maven ARGUMENT…: runs Maven quietly in ROOT. MVN_ARGS holds further arguments, such as -o.
+maven() {
+  # shellcheck disable=SC2086 # several arguments in one variable
+  (cd "$ROOT" && exec mvn -B -ntp -q ${MVN_ARGS:-} "$@")
+}

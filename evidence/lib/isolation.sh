@@ -1,0 +1,45 @@
+# shellcheck shell=bash
+# Runs a script in network, mount and PID namespaces of its own.
+
+isolated() { [[ $WORK == "${EVIDENCE_ISOLATED_WORK:-}" ]]; }
+
+# isolate [ADDRESS…]
+# Runs the script again from its first line inside new namespaces, and exits with the code of that run; inside, it returns.
+# Call it after the build and the installations, and before the first check. The only interface inside is loopback, which
+# also gets the given IPv4 addresses. No traffic can leave and no other program holds a port, so fixed ports below the
+# ephemeral range (32768 to 60999) are free of races. The kernel ends every process inside when the script ends.
+isolate() {
+  if isolated; then
+    prepare_namespaces "$@" || abort 'the namespaces cannot be set up'
+    return
+  fi
+  [[ $OSTYPE == linux* ]] || skip_all 'network namespaces need Linux'
+  need_debian iproute2:ip util-linux:unshare mount
+  local unshare=(unshare --net --mount --pid --fork --kill-child --mount-proc)
+  "${unshare[@]}" true 2>/dev/null || unshare+=(--map-root-user)
+  "${unshare[@]}" true 2>/dev/null || skip_all 'this user is not permitted to create network namespaces'
+  cd "$SCRIPT_DIRECTORY" || exit 2
+  # The run is a background job so that this shell can handle signals. Such a job would ignore SIGINT, which some checks send.
+  EVIDENCE_ISOLATED_WORK=$WORK TMPDIR=$WORK env --default-signal=INT,QUIT "${unshare[@]}" \
+    "$BASH" "$SCRIPT" "${SCRIPT_ARGUMENTS[@]}" &
+  local inside=$!
+  # unshare ignores SIGTERM while it waits for its child.
+  # shellcheck disable=SC2064 # the process id is expanded now
+  trap "kill -KILL $inside 2>/dev/null; wait 2>/dev/null; rm -rf \"\$WORK\"" EXIT
+  wait "$inside"
+  local status=$?
+  trap 'rm -rf "$WORK"' EXIT
+  exit "$status"
+}
+
+prepare_namespaces() {
+  local address folder
+  # These folders get private contents: the names of `ip netns`, shared memory, and the files that JVMs name by process id.
+  for folder in /run /dev/shm /tmp/hsperfdata_root; do
+    mkdir -p "$folder" && mount -t tmpfs -o mode=755 tmpfs "$folder" || return
+  done
+  ip link set lo up || return
+  for address in "$@"; do
+    ip addr add "$address/32" dev lo || return
+  done
+}

@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# Provides the foreign programs that a script needs. An installation that fails aborts the script with its error.
+
+# need_debian PACKAGE[:PROGRAM]…
+# A package is present if its program (by default, the package's name) is on the PATH or if dpkg has installed it.
+# Missing packages are installed when root runs the script with CI=true. Otherwise the script is skipped.
+need_debian() {
+  local wanted missing=()
+  for wanted in "$@"; do
+    type -P "${wanted#*:}" >/dev/null && continue
+    [[ $(dpkg-query -W -f '${db:Status-Status}' "${wanted%:*}" 2>/dev/null) == installed ]] || missing+=("${wanted%:*}")
+  done
+  ((${#missing[@]} > 0)) || return 0
+  if [[ ${CI:-} != true || $EUID != 0 ]] || ! type -P apt-get >/dev/null; then
+    skip_all "packages are missing; install them with: sudo apt-get install --no-install-recommends ${missing[*]}"
+  fi
+  echo "Installing ${missing[*]} from Debian."
+  apt_install "${missing[@]}" >"$WORK/apt.log" 2>&1 || abort "apt-get cannot install ${missing[*]}" "$WORK/apt.log"
+}
+
+# Installs packages without starting their services: Debian's maintainer scripts obey exit code 101 of policy-rc.d.
+apt_install() (
+  policy=/usr/sbin/policy-rc.d
+  if [[ -e $policy ]]; then
+    mv "$policy" "$policy.$$" || exit
+    trap 'mv -f "$policy.$$" "$policy"' EXIT
+  else
+    trap 'rm -f "$policy"' EXIT
+  fi
+  printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy" || exit
+  apt-get update && DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "$@"
+)
+
+need_node() { need_debian nodejs:node; }
+
+# need_npm FOLDER: installs the packages of FOLDER/package.json, unless they were installed from the same manifest and lock file.
+need_npm() {
+  local stamp=$1/node_modules/.installed manifests
+  need_node
+  manifests=$(cat "$1"/package*.json | cksum)
+  [[ -e $stamp && $(<"$stamp") == "$manifests" ]] && return
+  need_debian npm
+  echo "Installing the npm packages of ${1#"$ROOT"/}." >&2
+  # Some versions of `npm ci` reject a lock file that lacks the optional packages of other platforms.
+  (cd "$1" && npm install --no-save --ignore-scripts --no-audit --no-fund --loglevel=error) >"$WORK/npm.log" 2>&1 \
+    || abort "npm cannot install the packages of ${1#"$ROOT"/}" "$WORK/npm.log"
+  echo "$manifests" >"$stamp"
+}
+
+# find_conda PACKAGE PROGRAM
+# Puts the program on the PATH, from conda-forge if necessary. Returns 1 if neither the program nor micromamba is installed.
+find_conda() {
+  local prefix=$ROOT/evidence/target/conda/$1
+  PATH=$PATH:$prefix/bin
+  type -P "$2" >/dev/null && return
+  type -P micromamba >/dev/null || return 1
+  echo "Installing $1 from conda-forge."
+  rm -rf "$prefix"
+  micromamba create -y -q -p "$prefix" -c conda-forge "$1" >"$WORK/conda.log" 2>&1 \
+    || abort "micromamba cannot install $1" "$WORK/conda.log"
+}
+
+# Exports CHROMIUM, unless the environment already names a browser.
+need_chromium() {
+  CHROMIUM=${CHROMIUM:-$(type -P chromium chromium-browser google-chrome | sed -n 1p)}
+  if [[ -z $CHROMIUM ]]; then
+    need_debian chromium
+    CHROMIUM=$(type -P chromium)
+  fi
+  export CHROMIUM
+}
