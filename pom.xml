@@ -29,7 +29,6 @@
     <module>lab</module>
     <module>cluster</module>
     <module>testbed</module>
-    <module>third-party/picocli</module>
     <module>prelink</module>
     <module>apps</module>
     <module>evidence/checks/arch</module>
@@ -234,10 +233,9 @@
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
-        <!-- info.picocli:picocli, compiled for this Java. -->
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-picocli</artifactId>
-        <version>${project.version}</version>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.conscrypt</groupId>

@@ -9,11 +9,11 @@
   </parent>
   <artifactId>starling-apps</artifactId>
   <properties>
-    <!-- Maven knows it in the project only. -->
-    <began>${maven.build.timestamp}</began>
-    <starling.lib>${project.build.directory}/starling/lib</starling.lib>
-    <!-- That of the toolchain, where Maven runs on an older Java. -->
-    <starling.java>java</starling.java>
+    <!-- Plugins can read the start time of the build only through a project property. -->
+    <maven.build.timestamp.format>yyyyMMdd'T'HHmmss.SSSX</maven.build.timestamp.format>
+    <starling.build.start>${maven.build.timestamp}</starling.build.start>
+    <starling.app>${project.build.directory}/starling</starling.app>
+    <starling.lib>${starling.app}/lib</starling.lib>
   </properties>
   <dependencies>
     <dependency>
@@ -29,8 +29,8 @@
       <artifactId>starling-cluster</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-picocli</artifactId>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -72,7 +72,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the build alone. -->
+      <!-- The launcher runs this module, so it must be built whenever the command line is. -->
       <groupId>dev.starling</groupId>
       <artifactId>starling-prelink</artifactId>
       <version>${project.version}</version>
@@ -86,6 +86,21 @@
         <filtering>true</filtering>
       </resource>
     </resources>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <!-- The release profile runs this plugin. -->
+          <groupId>io.github.zlika</groupId>
+          <artifactId>reproducible-build-maven-plugin</artifactId>
+          <configuration>
+            <outputDirectory>${starling.lib}</outputDirectory>
+            <includes>
+              <include>starling-apps-*.jar</include>
+            </includes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -114,38 +129,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
-        <executions>
-          <execution>
-            <id>prelink</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${starling.java}</executable>
-              <classpathScope>test</classpathScope>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath>
-                  <dependency>dev.starling:starling-prelink</dependency>
-                </classpath>
-                <argument>dev.starling.prelink.Prelink</argument>
-                <argument>${starling.lib}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!--
-          BouncyCastle's jar is signed for use as a JCE provider, which we do not do. A JVM checks the signature of 7 MB
-          before it loads the first class, about 190 ms, and keeps no class of a signed jar in its AOT cache. The provider
-          and the post-quantum algorithms go, too: they are two thirds of an index that every start reads.
-        -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
@@ -168,23 +151,34 @@
             </configuration>
           </execution>
           <execution>
-            <id>unsigned</id>
+            <!--
+              Removes the last build, including jars that are no longer dependencies. A running program keeps a deleted jar that it has
+              open, whereas overwriting the jar would corrupt it.
+            -->
+            <id>remove-last-build</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete file="${starling.app}/built"/>
+                <delete dir="${starling.lib}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tells the launcher that all jars are in place, and that they reflect the sources as of the start of the build. -->
+            <id>stamp</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <property name="bcprov" value="bcprov-jdk18on-${bouncycastle.version}.jar"/>
-                <move file="${starling.lib}/${bcprov}" tofile="${project.build.directory}/${bcprov}"/>
-                <jar destfile="${starling.lib}/${bcprov}" filesetmanifest="skip">
-                  <zipfileset src="${project.build.directory}/${bcprov}" excludes="META-INF/*.SF META-INF/*.RSA META-INF/services/ META-INF/versions/ org/bouncycastle/jcajce/ org/bouncycastle/jce/ org/bouncycastle/pqc/ org/bouncycastle/x509/"/>
-                  <manifest>
-                    <attribute name="Automatic-Module-Name" value="org.bouncycastle.provider"/>
-                  </manifest>
-                </jar>
-                <!-- All jars are there, of sources as old as the beginning of the build: the launcher needs no other. -->
-                <touch file="${project.build.directory}/starling/packaged" datetime="${began}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
+                <echo file="${starling.app}/built.new" message="${starling.build.start}${line.separator}"/>
+                <touch file="${starling.app}/built.new" datetime="${starling.build.start}" pattern="${maven.build.timestamp.format}"/>
+                <move file="${starling.app}/built.new" tofile="${starling.app}/built" preservelastmodified="true"/>
               </target>
             </configuration>
           </execution>
@@ -192,15 +186,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>own-java</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <starling.java>${java.home}/bin/java</starling.java>
-      </properties>
-    </profile>
-  </profiles>
 </project>

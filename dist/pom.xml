@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
   <properties>
     <starling.home>${project.build.directory}/starling-${project.version}</starling.home>
-    <!-- The jars are as apps made them. -->
+    <!-- This module makes no jars of its own. -->
     <reproducible.skip>true</reproducible.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -44,15 +44,22 @@
                 <copy todir="${starling.home}" preservelastmodified="true">
                   <fileset dir="${project.basedir}/.." includes="starling,LICENSE"/>
                 </copy>
+                <copy todir="${starling.home}" preservelastmodified="true">
+                  <fileset dir="${project.basedir}/.." includes="launcher/**" excludes="launcher/build.sh,launcher/prelink"/>
+                  <fileset dir="${project.basedir}" includes="starling.cmd"/>
+                </copy>
                 <copy todir="${starling.home}/lib" preservelastmodified="true">
                   <fileset dir="${project.basedir}/../apps/target/starling/lib"/>
                 </copy>
-                <!-- By which the launcher tells the recordings of two builds apart. -->
+                <exec executable="${project.basedir}/../launcher/prelink" failonerror="true">
+                  <arg value="${starling.home}/lib"/>
+                </exec>
+                <!-- The launcher uses this checksum to tell the AOT caches of two builds apart. -->
                 <checksum algorithm="SHA-256" totalproperty="jars" todir="${project.build.directory}/checksums" forceoverwrite="true">
                   <fileset dir="${starling.home}/lib" includes="*.jar"/>
                 </checksum>
                 <echo file="${starling.home}/lib/checksum" message="${jars}"/>
-                <chmod file="${starling.home}/starling" perm="755"/>
+                <chmod dir="${starling.home}" includes="starling,launcher/train" perm="755"/>
                 <mkdir dir="${starling.home}/completions"/>
                 <exec executable="${starling.home}/starling" failonerror="true">
                   <arg value="--man-pages"/>
@@ -116,7 +123,8 @@
                 <data>
                   <type>directory</type>
                   <src>${starling.home}</src>
-                  <includes>lib/**</includes>
+                  <includes>lib/**,launcher/**</includes>
+                  <excludes>launcher/train</excludes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/starling</prefix>
@@ -128,6 +136,15 @@
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/starling</prefix>
+                    <filemode>755</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${starling.home}/launcher/train</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/lib/starling/launcher</prefix>
                     <filemode>755</filemode>
                   </mapper>
                 </data>

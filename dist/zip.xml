@@ -10,6 +10,7 @@
       <outputDirectory>/</outputDirectory>
       <excludes>
         <exclude>starling</exclude>
+        <exclude>launcher/train</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -19,6 +20,7 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>starling</include>
+        <include>launcher/train</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

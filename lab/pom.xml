@@ -48,6 +48,7 @@
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>${project.basedir}/src/build/ReleasedMethods.java</argument>
                 <argument>${project.build.outputDirectory}</argument>
               </arguments>

@@ -7,6 +7,18 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
-  <!-- A step of the build of apps. -->
+  <!-- Rewrites the jars of the command line for a faster start. launcher/prelink runs it; it is not shipped. -->
   <artifactId>starling-prelink</artifactId>
+  <dependencies>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,14 +1,13 @@
-# Sourced by run: what the built program does as a process.
-
-# ---- the built program
+# shellcheck shell=bash
+# How the built program behaves as a process.
 
 run() { # run ARGUMENT…
-  "${bounded[@]}" "$root/starling" "$@" >"$work/out" 2>"$work/err" </dev/null
+  "${bounded[@]}" "$ROOT/starling" "$@" >"$WORK/out" 2>"$WORK/err" </dev/null
   status=$?
 }
 
 signalled() { # signalled COMMAND… -- SIGNAL…: a command that gets them after its first line
-  "${bounded[@]}" python3 - "$root/starling" "$@" >"$work/out" 2>"$work/err" <<'PY'
+  "${bounded[@]}" python3 - "$ROOT/starling" "$@" >"$WORK/out" 2>"$WORK/err" <<'PY'
 import signal, subprocess, sys, time
 end = sys.argv.index("--")
 seed = subprocess.Popen(sys.argv[1:end], stdout=subprocess.PIPE)
@@ -30,44 +29,44 @@ PY
 processes() {
   local seed=(seed --listen 127.0.0.1:0 --json)
   run --version
-  check '--version' is "$status" 0
-  check '--version names version, JDK and protocol' grep -q '^protocols: srp 6$' "$work/out"
+  expect '--version' is "$status" 0
+  expect '--version names version, JDK and protocol' grep -q '^protocols: srp 6$' "$WORK/out"
   run --version --json
-  check '--version --json is one line' is "$(wc -l <"$work/out" | tr -d ' ')" 1
+  expect '--version --json is one line' is "$(wc -l <"$WORK/out" | tr -d ' ')" 1
   signalled "${seed[@]}" -- SIGINT
-  check 'Ctrl-C ends a seed with 130' is "$status" 130
-  check 'the first line of a seed says where it listens' out_has '{"event":"listening","address":"127.0.0.1","port":'
+  expect 'Ctrl-C ends a seed with 130' is "$status" 130
+  expect 'the first line of a seed says where it listens' out_has '{"event":"listening","address":"127.0.0.1","port":'
   signalled "${seed[@]}" -- SIGTERM
-  check 'SIGTERM ends a seed with 143' is "$status" 143
+  expect 'SIGTERM ends a seed with 143' is "$status" 143
   signalled "${seed[@]}" -- SIGINT SIGINT
-  check 'Ctrl-C twice ends it with 130' is "$status" 130
+  expect 'Ctrl-C twice ends it with 130' is "$status" 130
   signalled simulate srp --peers 8 --seeds 10000 --messages 1 --json -- SIGINT
-  check 'Ctrl-C ends a simulation with 130' is "$status" 130
+  expect 'Ctrl-C ends a simulation with 130' is "$status" 130
   signalled testbed --peers 3 --json -- SIGINT
-  check 'Ctrl-C ends a testbed that starts or runs with 130' is "$status" 130
-  yes 03050b11 | "${bounded[@]}" "$root/starling" inspect --srp - 2>"$work/err" | head -n 1 >"$work/out"
+  expect 'Ctrl-C ends a testbed that starts or runs with 130' is "$status" 130
+  yes 03050b11 | "${bounded[@]}" "$ROOT/starling" inspect --srp - 2>"$WORK/err" | head -n 1 >"$WORK/out"
   status=${PIPESTATUS[1]}
-  check 'a reader that goes away ends it quietly' is "$status,$(wc -c <"$work/err" | tr -d ' ')" 0,0
-  "${bounded[@]}" "$root/starling" --version >&- 2>"$work/err"
+  expect 'a reader that goes away ends it quietly' is "$status,$(wc -c <"$WORK/err" | tr -d ' ')" 0,0
+  "${bounded[@]}" "$ROOT/starling" --version >&- 2>"$WORK/err"
   status=$?
-  check 'a closed stdout is no error' is "$status,$(wc -c <"$work/err" | tr -d ' ')" 0,0
+  expect 'a closed stdout is no error' is "$status,$(wc -c <"$WORK/err" | tr -d ' ')" 0,0
   if [[ -e /dev/full ]]; then
-    "${bounded[@]}" "$root/starling" --version >/dev/full 2>"$work/err"
+    "${bounded[@]}" "$ROOT/starling" --version >/dev/full 2>"$WORK/err"
     status=$?
-    check 'a full disk behind stdout is one' is "$status" 1
-    check 'and says so' err_has 'cannot write the output'
+    expect 'a full disk behind stdout is one' is "$status" 1
+    expect 'and says so' err_has 'cannot write the output'
   else
     skip 'a full disk behind stdout' 'no /dev/full here'
   fi
-  "${bounded[@]}" env -u LANG LC_ALL=C "$root/starling" 'grüße' >"$work/out" 2>"$work/err"
-  check 'arguments are UTF-8 without a locale' err_has '"grüße"'
-  "${bounded[@]}" env -u LC_ALL LANG=xx_XX.UTF-8 "$root/starling" 'grüße' >"$work/out" 2>"$work/err"
-  check 'and with one that is not installed' err_has '"grüße"'
+  "${bounded[@]}" env -u LANG LC_ALL=C "$ROOT/starling" 'grüße' >"$WORK/out" 2>"$WORK/err"
+  expect 'arguments are UTF-8 without a locale' err_has '"grüße"'
+  "${bounded[@]}" env -u LC_ALL LANG=xx_XX.UTF-8 "$ROOT/starling" 'grüße' >"$WORK/out" 2>"$WORK/err"
+  expect 'and with one that is not installed' err_has '"grüße"'
 }
 
 completion() {
-  "${bounded[@]}" "$root/starling" completion bash >"$work/completion" 2>"$work/err"
-  check 'bash reads the completion script' bash -n "$work/completion"
+  "${bounded[@]}" "$ROOT/starling" completion bash >"$WORK/completion" 2>"$WORK/err"
+  expect 'bash reads the completion script' bash -n "$WORK/completion"
   bash -c '
     source "$1"
     offers() { # offers WORD…: what is offered for the last
@@ -80,13 +79,13 @@ completion() {
     echo "commands:" $(offers starling s)
     echo "options:" $(offers starling publish --cl)
     echo "values:" $(offers starling completion z)
-  ' _ "$work/completion" >"$work/out" 2>"$work/err"
-  check 'commands are completed' grep -q '^commands:.*seed.*subscribe' "$work/out"
-  check 'options are completed' grep -q '^options:.*--cluster' "$work/out"
-  check 'values are completed' grep -qi '^values:.*zsh' "$work/out"
-  "${bounded[@]}" "$root/starling" completion zsh >"$work/completion" 2>"$work/err"
+  ' _ "$WORK/completion" >"$WORK/out" 2>"$WORK/err"
+  expect 'commands are completed' grep -q '^commands:.*seed.*subscribe' "$WORK/out"
+  expect 'options are completed' grep -q '^options:.*--cluster' "$WORK/out"
+  expect 'values are completed' grep -qi '^values:.*zsh' "$WORK/out"
+  "${bounded[@]}" "$ROOT/starling" completion zsh >"$WORK/completion" 2>"$WORK/err"
   if type -P zsh >/dev/null; then
-    check 'zsh reads the completion script' zsh -n "$work/completion"
+    expect 'zsh reads the completion script' zsh -n "$WORK/completion"
   else
     skip 'zsh reads the completion script' 'no zsh here'
   fi
@@ -95,7 +94,7 @@ completion() {
 fast() { # fast LIMIT_MS ARGUMENT…: best and median of 20 starts
   local limit=$1
   shift
-  "${bounded[@]}" python3 - "$limit" "$root/starling" "$@" >"$work/out" 2>&1 <<'PY'
+  "${bounded[@]}" python3 - "$limit" "$ROOT/starling" "$@" >"$WORK/out" 2>&1 <<'PY'
 import resource, subprocess, sys, time
 limit, command = int(sys.argv[1]), sys.argv[2:]
 walls = []
@@ -111,44 +110,53 @@ print("best %.0f ms, median %.0f ms, CPU %.0f ms" % (walls[0], walls[10], cpu))
 sys.exit(walls[0] > limit)
 PY
   status=$?
-  check "starling $*: $(cat "$work/out") (limit $limit ms)" is "$status" 0
+  expect "starling $*: $(cat "$WORK/out") (limit $limit ms)" is "$status" 0
 }
 
-# The JVM says nothing of a recording that it refuses, and starts twice as slowly.
+# The JVM silently ignores an AOT cache that does not fit, and then starts twice as slowly.
 recorded_classes() {
   local name
   for name in --version --help 'simulate -V' 'testbed -V' 'ping -V' 'perf -V' 'get -V' 'torrent get -V'; do
     # shellcheck disable=SC2086 # several words
-    STARLING_JAVA_OPTS=-Xlog:class+load:stdout "$root/starling" $name >"$work/out" 2>"$work/err" </dev/null
-    check "starling $name takes its classes from the recording" out_has 'cli.Starling source: shared objects file'
+    STARLING_JAVA_OPTS=-Xlog:class+load:stdout "$ROOT/starling" $name >"$WORK/out" 2>"$WORK/err" </dev/null
+    expect "starling $name takes its classes from an AOT cache" out_has 'cli.Starling source: shared objects file'
   done
 }
 
-# Classes from outside the recording are what makes a start slow, and their number is the same on a busy machine.
+# Classes from outside the AOT cache make a start slow. Unlike a time, their number is the same on a busy machine.
 loads_little() { # loads_little ARGUMENT…
   local others
-  STARLING_JAVA_OPTS=-Xlog:class+load:stdout "$root/starling" "$@" >"$work/out" 2>"$work/err" </dev/null
-  check "starling $* starts" out_has 'cli.Starling source: '
-  others=$(grep ' source: ' "$work/out" | grep -vc 'source: shared objects file')
-  check "starling $* loads $others classes that are not recorded (limit 100)" test "$others" -le 100
+  STARLING_JAVA_OPTS=-Xlog:class+load:stdout "$ROOT/starling" "$@" >"$WORK/out" 2>"$WORK/err" </dev/null
+  expect "starling $* starts" out_has 'cli.Starling source: '
+  others=$(grep ' source: ' "$WORK/out" | grep -vc 'source: shared objects file')
+  expect "starling $* loads $others classes from outside the AOT cache (limit 100)" test "$others" -le 100
 }
 
-# The JVM says nothing of a hint for its compiler that names what has been renamed.
+# The JVM silently ignores a compiler hint for a class or method that was renamed.
 hints_fit() {
   local hint class method hints
-  hints=$(grep -oE "inline,dev[^']+" "$root/starling") || return 1
+  hints=$(grep -oE "inline,dev.*" "$ROOT/launcher/jvm/simulation.args") || return 1
   while IFS= read -r hint; do
     class=${hint#inline,} method=${hint##*::}
     class=${class%::*}
     # As for the JVM, a star reaches into the packages below.
-    [[ -n $(find "$root"/*/target/classes -path "*/${class//.//}.class" -exec grep -la "$method" {} +) ]] || return 1
+    [[ -n $(find "$ROOT"/*/target/classes -path "*/${class//.//}.class" -exec grep -la "$method" {} +) ]] || return 1
   done <<<"$hints"
 }
 
-real_tests() {
-  "$root/starling" --version >/dev/null || exit 1 # builds if need be
+profiles_start() {
+  local file
+  for file in "$ROOT"/launcher/jvm/*.args; do
+    "$JAVA" "@$file" -version >"$WORK/out" 2>"$WORK/err" && ! grep -qi 'warning\|error' "$WORK/out" "$WORK/err" || return 1
+  done
+}
+
+real_checks() {
+  need_debian python3
+  ensure_build --train
   recorded_classes
-  check 'hints for the compiler name classes that there are' hints_fit
+  expect 'the JVM accepts the options of every profile' profiles_start
+  expect 'hints for the compiler name existing classes' hints_fit
   processes
   completion
   loads_little --version
@@ -157,7 +165,8 @@ real_tests() {
 }
 
 start_times() {
-  "$root/starling" --version >/dev/null || exit 1
+  need_debian python3
+  ensure_build --train
   fast 250 --version
   fast 500 inspect --srp 03050b11
   fast 500 --help

@@ -1,4 +1,4 @@
-/** A step of the program's build. */
+/** Rewrites the jars of the command line for a faster start. */
 module dev.starling.prelink {
     requires static org.jspecify;
 }

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the launcher runs once after a build, so that the JVM writes down which classes a start needs, keeps them loaded
+ * The workload that {@code launcher/train} runs, so that the JVM writes down which classes a start needs, keeps them loaded
  * and linked in a file (JEP 483, JEP 514), and knows from the first second which methods are worth compiling (JEP 515).
  * Does the work of later starts, on loopback where peers are needed; prints nothing.
  */
@@ -71,7 +71,7 @@ final class Training {
         impatient.with(ExitCode.FAILED);
     }
 
-    /** Goes through the kind of work that {@code -Dstarling.train} names: one for each of the launcher's recordings. */
+    /** Goes through the kind of work that {@code -Dstarling.train} names: one for each of the launcher's AOT caches. */
     static void run(RealWorlds worlds) {
         Training training = new Training(worlds);
         String part = System.getProperty("starling.train", "");

@@ -18,11 +18,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/** Rewrites Starling's own jars in a folder that has all jars of the program. Equal jars become equal jars. */
+/** Rewrites some of the program's jars so that it starts faster. Equal input jars give equal output jars. */
 public final class Prelink {
     private Prelink() {}
 
-    /** The one argument is the folder. */
+    /** The only argument is a folder that holds all jars of the program. */
     public static void main(String[] args) throws IOException {
         List<Path> jars;
         try (Stream<Path> files = Files.list(Path.of(args[0]))) {
@@ -30,37 +30,44 @@ public final class Prelink {
                     .sorted()
                     .toList();
         }
-        List<URL> places = new ArrayList<>();
+        List<URL> classPath = new ArrayList<>();
         for (Path jar : jars) {
-            places.add(jar.toUri().toURL());
+            classPath.add(jar.toUri().toURL());
         }
-        try (URLClassLoader all = new URLClassLoader(places.toArray(URL[]::new))) {
-            // A method's stack maps are computed anew, which asks for the superclasses of what it uses.
+        try (URLClassLoader all = new URLClassLoader(classPath.toArray(URL[]::new))) {
+            // Recomputing a method's stack maps needs the superclasses of the types that it uses.
             ClassFile classes = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
                     ClassHierarchyResolver.ofResourceParsing(all).cached()));
             for (Path jar : jars) {
-                if (jar.getFileName().toString().startsWith("starling-")) {
-                    rewrite(classes, jar);
+                String name = jar.getFileName().toString();
+                if (name.startsWith("starling-")) {
+                    rewrite(jar, EntryRewriter.ofClasses(bytes -> PlainCalls.in(classes, bytes)));
+                } else if (name.startsWith("picocli-")) {
+                    rewrite(jar, EntryRewriter.ofClasses(bytes -> ClassVersionUpgrade.apply(classes, bytes)));
+                } else if (name.startsWith("bcprov-")) {
+                    rewrite(jar, new BouncyCastleTrimmer());
                 }
             }
         }
     }
 
-    private static void rewrite(ClassFile classes, Path jar) throws IOException {
+    private static void rewrite(Path jar, EntryRewriter rewriter) throws IOException {
         Path rewritten = jar.resolveSibling(jar.getFileName() + ".new");
         try (ZipFile from = new ZipFile(jar.toFile());
                 ZipOutputStream to = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(rewritten)))) {
             for (ZipEntry entry : Collections.list(from.entries())) {
-                ZipEntry same = new ZipEntry(entry.getName());
-                same.setTimeLocal(entry.getTimeLocal());
-                to.putNextEntry(same);
+                if (!rewriter.keeps(entry.getName())) {
+                    continue;
+                }
+                ZipEntry copy = new ZipEntry(entry.getName());
+                copy.setTimeLocal(entry.getTimeLocal());
+                to.putNextEntry(copy);
                 try (InputStream in = from.getInputStream(entry)) {
-                    byte[] bytes = in.readAllBytes();
-                    to.write(entry.getName().endsWith(".class") ? PlainCalls.in(classes, bytes) : bytes);
+                    to.write(rewriter.rewrite(entry.getName(), in.readAllBytes()));
                 }
             }
         }
-        // A program that runs keeps the file that it has open.
+        // A running program keeps the file that it has open, and the target of a symbolic link stays unchanged.
         Files.move(rewritten, jar, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * A step of the build: writes into the program's classes the code that the JVM would otherwise generate at every start
- * (docs/adr/0034). Nothing of it is shipped.
+ * Rewrites the jars of the command line so that it starts faster (docs/adr/0034). The packages and the launcher's
+ * background trainer run this step; its own classes are not shipped.
  */
 @NullMarked
 package dev.starling.prelink;

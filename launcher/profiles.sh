@@ -1,0 +1,73 @@
+# shellcheck shell=bash
+# Chooses the AOT cache, the set of jars and the JVM argument files (launcher/jvm/NAME.args) for each kind of command.
+
+# The JVM maps a whole cache before it starts, so each kind of command has its own.
+readonly CACHES='version texts ping streams codes files general'
+
+use() { # use CACHE JARS ARGUMENT_FILE…
+  cache=$1 jars=$2
+  shift 2
+  argument_files=$*
+}
+
+select_profile() { # select_profile ARGUMENT…
+  local arguments=" $* "
+  # The command is the first argument that is not an option. Of the global options, only --color takes a value.
+  while [[ ${1:-} == -* ]]; do
+    [[ $1 == --color ]] && shift
+    shift
+  done
+  case "${1:-}$arguments" in
+    ' --version ' | ' --version --json ') use version standard short instant ;;
+    ' '* | 'help '* | 'inspect '* | 'key '* | 'completion '* | *' --help '*) use texts standard short instant ;;
+    'ping '* | 'identify '*)
+      case $arguments in
+        # The cache for ping does not contain TLS, WebSocket or QUIC.
+        *' --security tls '* | *'/ws'* | *'/quic'*) use streams standard short dial native-curves ;;
+        *) use ping host short instant dial jdk-sockets ping ;;
+      esac
+      ;;
+    'host '*' --perf '*) use streams standard server streams ciphers bulk native-curves ;;
+    'host '*) use streams standard server streams ciphers native-curves ;;
+    'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
+    'call '*) use streams standard streams ciphers dial native-curves ;;
+    'send '* | 'get '*)
+      use codes host instant streams ciphers
+      [[ $1 == get ]] && argument_files+=' dial'
+      case "$1$arguments" in
+        *' --text'*) ;;
+        # Between two NATs, the file travels on a libp2p stream.
+        *' --bootstrap'*) argument_files+=' bulk' ;;
+        'send '*' --to'* | 'send '*' --page'*) argument_files+=' bulk jdk-sockets transfer' ;;
+        *) argument_files+=' bulk jdk-sockets transfer late-optimization single-transfer' ;;
+      esac
+      ;;
+    'torrent '*' get '*) use files host streams ciphers late-optimization torrent dial ;;
+    'torrent '*) use files host streams ciphers late-optimization torrent ;;
+    'testbed '*) use general standard testbed native-curves ;;
+    'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
+    'seed '* | 'subscribe '* | 'tracker '*) use general standard server native-curves ;;
+    'topic '* | 'chat '* | 'provide '*) use general standard server ciphers native-curves ;;
+    'cursors '*) use general standard short server cursors native-curves ;;
+    'interop '* | 'bench '*) use general standard benchmark native-curves ;;
+    *) use general standard short native-curves ;;
+  esac
+}
+
+# Chooses the same for the run that trains a cache (dev.starling.cli.Training), and sets `training_argument`.
+select_training() { # select_training CACHE
+  training_argument=--train
+  case $1 in
+    version)
+      use version standard no-profiles
+      training_argument=--version
+      ;;
+    texts) use texts standard no-profiles ;;
+    ping) use ping host no-profiles dial jdk-sockets ;;
+    streams) use streams standard late-optimization ciphers dial bulk ;;
+    codes) use codes host no-profiles dial bulk jdk-sockets transfer ;;
+    files) use files host late-optimization ciphers dial bulk ;;
+    general) use general standard ;;
+    *) return 1 ;;
+  esac
+}
