@@ -23,8 +23,9 @@ final class ClassVersionUpgrade {
         }
         ClassTransform newVersion = (builder, element) -> builder.with(
                 element instanceof ClassFileVersion ? ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0) : element);
-        // Passing each method body through a builder makes the class-file API generate its stack maps.
-        return classes.transformClass(
-                model, newVersion.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));
+        // By default, the class-file API would keep the missing stack maps of a method whose code is unchanged.
+        return classes.withOptions(ClassFile.StackMapsOption.GENERATE_STACK_MAPS)
+                .transformClass(
+                        model, newVersion.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));
     }
 }
