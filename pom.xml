@@ -406,7 +406,11 @@
   </build>
   <profiles>
     <profile>
-      <!-- When Maven runs on an older Java, an installed JDK 25 compiles the code and runs the tests. -->
+      <!--
+        When Maven runs on an older Java, an installed JDK 25 compiles the code and runs the tests. The plugin is not marked as
+        thread-safe, but it fills its shared cache in this parent project before any module starts. .mvn/jvm.config therefore turns
+        off the warning that a parallel build would print for every module.
+      -->
       <id>older-java</id>
       <activation>
         <jdk>(,25)</jdk>

@@ -68,7 +68,7 @@ run_maven() {
   local collector=-XX:+UseSerialGC
   [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *-XX:+Use*GC* ]] && collector=
   JAVA_HOME=$jdk MAVEN_OPTS="$collector ${MAVEN_OPTS:-}" \
-    exec "$maven" -B -T1C -f "$root/pom.xml" -pl apps -am -Dstarling.testCompile.skip=true package
+    exec "$maven" -B -f "$root/pom.xml" -pl apps -am -Dstarling.testCompile.skip=true package
 }
 
 build() {

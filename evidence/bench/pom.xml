@@ -32,6 +32,7 @@
           <compilerArgs combine.self="override">
             <arg>-Xlint:all,-processing,-requires-automatic,-serial</arg>
           </compilerArgs>
+          <proc>full</proc>
           <annotationProcessorPaths combine.self="override">
             <path>
               <groupId>org.openjdk.jmh</groupId>
