@@ -3,10 +3,10 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import os from 'node:os'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Child, endAll } from '../lib/children.mjs'
-import { findNode, js } from '../interop/libp2p/peers.mjs'
+import { launcher } from '../lib/starling.mjs'
+import { js } from '../interop/libp2p/peers.mjs'
 
 const { values: args } = parseArgs({
   options: {
@@ -20,12 +20,10 @@ const RUNS = Math.max(2, Number(args.runs))
 const GIB = 2 ** 30
 const JS_RUNS = 2
 const SECURITIES = ['tls', 'noise'] // what 'starling perf' prefers, and what most others use
-const BUILD_MS = 900_000
 const LONG_MS = 300_000
 const STARTS = 3 // short commands are run more often, since they vary more
 const STAT_UTIME = 11 // fields of /proc/PID/stat behind the command's name: utime, stime
 const CLOCK_TICKS = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
-const launcher = process.env.STARLING ?? join(import.meta.dirname, '..', '..', 'starling')
 
 /** Each figure's samples, by its name. */
 const samples = new Map()
@@ -104,11 +102,11 @@ async function jsBulk (security) {
 }
 
 function about () {
-  const version = execFileSync(launcher, ['--version'], { encoding: 'utf8', timeout: BUILD_MS }).split('\n')
+  const version = execFileSync(launcher, ['--version'], { encoding: 'utf8' }).split('\n')
   const load = os.loadavg().map(value => value.toFixed(1)).join(' ')
   return [
     `${os.cpus().length} × ${os.cpus()[0].model}`, `${Math.round(os.totalmem() / GIB)} GiB`, `${os.type()} ${os.release()}`,
-    version[1], version[0], ...(args['no-js'] ? [] : [`js on Node ${execFileSync(findNode(), ['--version'], { encoding: 'utf8' }).trim()}`]), `load ${load}`, new Date().toISOString()
+    version[1], version[0], ...(args['no-js'] ? [] : [`js on Node ${process.version}`]), `load ${load}`, new Date().toISOString()
   ].join(' · ')
 }
 
@@ -125,7 +123,7 @@ function table () {
 }
 
 try {
-  console.log(about()) // builds, where that is needed
+  console.log(about())
   const { host, address } = await starlingHost()
   start('ping -n 1', 'ping', '-n', '1', address) // the host's first connection is not counted
   samples.clear()

@@ -60,7 +60,9 @@ run_driver() {
 }
 
 # maven ARGUMENT…: runs Maven quietly in ROOT. MVN_ARGS holds further arguments, such as -o.
+# A script may set MAVEN_WRAPPER to a command that starts Maven.
+MAVEN_WRAPPER=(env)
 maven() {
   # shellcheck disable=SC2086 # several arguments in one variable
-  (cd "$ROOT" && exec mvn -B -ntp -q ${MVN_ARGS:-} "$@")
+  (cd "$ROOT" && exec "${MAVEN_WRAPPER[@]}" mvn -B -ntp -q ${MVN_ARGS:-} "$@")
 }

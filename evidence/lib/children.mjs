@@ -1,4 +1,4 @@
-// Processes that speak JSON lines: started, told, waited for, and ended by the one who started them.
+// Child processes that take commands and print reports as JSON lines.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 
@@ -9,7 +9,7 @@ export class Child {
   #waiting = new Set()
   exit = null
 
-  /** @param name for people; @param command and its arguments */
+  /** @param name identifies the child in error messages */
   constructor (name, command, args) {
     this.name = name
     this.reports = []
@@ -42,7 +42,7 @@ export class Child {
     }
     this.reports.push(report)
     if (report.report === 'error') this.errors.push(report)
-    if (process.env.INTEROP_VERBOSE) process.stderr.write(`  ${this.name}: ${line.slice(0, 400)}\n`)
+    if (process.env.EVIDENCE_VERBOSE) process.stderr.write(`  ${this.name}: ${line.slice(0, 400)}\n`)
     for (const waiter of [...this.#waiting]) waiter.heard(report)
   }
 
@@ -76,7 +76,7 @@ export class Child {
         heard: report => matches(report) && end(resolve, report),
         gone: () => end(reject, missing(`it has ended with ${JSON.stringify(this.exit)}`))
       }
-      const timer = setTimeout(() => end(reject, missing(`${milliseconds} ms are over`)), milliseconds)
+      const timer = setTimeout(() => end(reject, missing(`${milliseconds} ms have passed`)), milliseconds)
       this.#waiting.add(waiter)
     })
   }
@@ -85,13 +85,13 @@ export class Child {
     return this.errors.length ? `; its errors: ${JSON.stringify(this.errors.slice(-3)).slice(0, 2000)}` : ''
   }
 
-  /** Asks it to end, as a terminal or a service manager does. */
+  /** Sends SIGTERM and waits for the exit. */
   async terminate () {
     this.#process.kill('SIGTERM')
     return this.exited
   }
 
-  /** Ends it as nothing can be prepared for. */
+  /** Sends SIGKILL and waits for the exit. */
   async kill () {
     this.#process.kill('SIGKILL')
     return this.exited

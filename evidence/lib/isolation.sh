@@ -5,11 +5,14 @@ isolated() { [[ $WORK == "${EVIDENCE_ISOLATED_WORK:-}" ]]; }
 
 # isolate [ADDRESS…]
 # Runs the script again from its first line inside new namespaces, and exits with the code of that run; inside, it returns.
-# Call it after the build and the installations, and before the first check. The only interface inside is loopback, which
-# also gets the given IPv4 addresses. No traffic can leave and no other program holds a port, so fixed ports below the
-# ephemeral range (32768 to 60999) are free of races. The kernel ends every process inside when the script ends.
+# Call it after the build and the installations. The counts of earlier checks carry over; guard those checks with `isolated`.
+#
+# The only interface inside is loopback, which also gets the given IPv4 addresses. No traffic can leave and no other program
+# holds a port, so fixed ports below the ephemeral range (32768 to 60999) are free of races. The kernel ends every process
+# inside when the script ends.
 isolate() {
   if isolated; then
+    read -r checks_passed checks_failed checks_skipped <<<"$EVIDENCE_ISOLATED_COUNTS"
     prepare_namespaces "$@" || abort 'the namespaces cannot be set up'
     return
   fi
@@ -20,8 +23,8 @@ isolate() {
   "${unshare[@]}" true 2>/dev/null || skip_all 'this user is not permitted to create network namespaces'
   cd "$SCRIPT_DIRECTORY" || exit 2
   # The run is a background job so that this shell can handle signals. Such a job would ignore SIGINT, which some checks send.
-  EVIDENCE_ISOLATED_WORK=$WORK TMPDIR=$WORK env --default-signal=INT,QUIT "${unshare[@]}" \
-    "$BASH" "$SCRIPT" "${SCRIPT_ARGUMENTS[@]}" &
+  EVIDENCE_ISOLATED_WORK=$WORK EVIDENCE_ISOLATED_COUNTS="$checks_passed $checks_failed $checks_skipped" TMPDIR=$WORK \
+    env --default-signal=INT,QUIT "${unshare[@]}" "$BASH" "$SCRIPT" "${SCRIPT_ARGUMENTS[@]}" &
   local inside=$!
   # unshare ignores SIGTERM while it waits for its child.
   # shellcheck disable=SC2064 # the process id is expanded now

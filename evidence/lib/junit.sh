@@ -2,12 +2,12 @@
 # Runs JUnit tests through Maven and adds their results to the script's totals.
 
 # junit MODULE TESTS [MAVEN_ARGUMENT…]
-# TESTS is a Surefire pattern. It is a failure if Maven fails or if no test matches.
+# TESTS is a Surefire pattern and may name tests of any tier. It is a failure if Maven fails or if no test matches.
 junit() {
   local module=$1 tests=$2 began=$SECONDS status=0 total failed skipped
   shift 2
   : >"$WORK/junit.began"
-  maven -pl "$module" -am test "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false "$@" || status=$?
+  maven -Pall-tests -pl "$module" -am test "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false "$@" || status=$?
   read -r total failed skipped < <(junit_totals "$ROOT/$module/target/surefire-reports" "$WORK/junit.began")
   checks_passed=$((checks_passed + total - failed - skipped))
   checks_failed=$((checks_failed + failed))

@@ -69,3 +69,12 @@ need_chromium() {
   fi
   export CHROMIUM
 }
+
+# use_node MAJOR FOLDER: if the installed Node.js is older, puts the one from FOLDER's npm packages first on the PATH.
+use_node() {
+  local packaged
+  (($(node -p 'parseInt(process.versions.node)') < $1)) || return 0
+  packaged=$2/node_modules/node-$(node -p 'process.platform + "-" + process.arch')/bin
+  [[ -x $packaged/node ]] || skip_all "Node.js $1 is not installed, and npm did not provide it for this platform"
+  PATH=$packaged:$PATH
+}

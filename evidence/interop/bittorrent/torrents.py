@@ -1,87 +1,22 @@
 """The checks of ./run, and the other programs."""
-import filecmp, json, os, shutil, socket, subprocess, sys, tempfile, threading, time, urllib.parse, urllib.request
+import filecmp, json, os, socket, subprocess, sys, tempfile, urllib.parse, urllib.request
+
 import libtorrent
 
-STARLING = os.environ['STARLING']
+import harness
+from harness import STARLING, Starling, finish, start, until
+
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
-PATIENCE = 60
-counts = {'passed': 0, 'failed': 0, 'skipped': 0}
+# The checks of quick mode: each program once as the seeder and once as the downloader.
+QUICK = ('seeds by a magnet link and a UDP tracker', 'downloads by a magnet link and an HTTP tracker')
+# Seconds between requests to the tracker, which answers at most twenty a second.
+TRACKER_INTERVAL = 0.15
 folder = tempfile.mkdtemp(prefix='torrents')
-running = []
 
 
-def start(*command, **more):
-    process = subprocess.Popen(command, stdin=subprocess.DEVNULL, **more)
-    running.append(process)
-    return process
-
-
-def end_all():
-    for process in running:
-        process.terminate()
-    for process in running:
-        try:
-            process.wait(10)
-        except subprocess.TimeoutExpired:
-            process.kill()
-    running.clear()
-
-
-def check(name, body, needs=None):
-    if FILTER not in name:
-        return
-    if needs and not shutil.which(needs):
-        counts['skipped'] += 1
-        print(f'skip  {name}: {needs} is not installed', flush=True)
-        return
-    began = time.monotonic()
-    place = tempfile.mkdtemp(dir=folder)
-    try:
-        body(place)
-        counts['passed'] += 1
-        print(f'ok    {name} ({time.monotonic() - began:.1f} s)', flush=True)
-    except Exception as error:
-        counts['failed'] += 1
-        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
-    finally:
-        end_all()
-
-
-def until(what, condition, seconds=PATIENCE):
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError(f'gave up waiting: {what}')
-        time.sleep(0.05)
-
-
-class Starling:
-    """A command that goes on; its events are the lines of JSON that it prints."""
-
-    def __init__(self, *arguments):
-        self.events, self.notes = [], []
-        self.process = start(STARLING, *arguments, '--json', stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        threading.Thread(target=self.read, daemon=True).start()
-        threading.Thread(target=lambda: self.notes.extend(self.process.stderr), daemon=True).start()
-
-    def read(self):
-        for line in self.process.stdout:
-            self.events.append(json.loads(line))
-
-    def event(self, name, seconds=PATIENCE):
-        def found():
-            return next((event for event in self.events if event['event'] == name), None)
-        def over():
-            if self.process.poll() is not None and not found():
-                time.sleep(0.2)
-                if not found():
-                    raise RuntimeError(f'it ended with {self.process.returncode}: {"".join(self.notes).strip()}')
-            return found()
-        try:
-            until(f'starling says {name}', over, seconds)
-        except TimeoutError as late:
-            raise TimeoutError(f'{late}; it has said {[event["event"] for event in self.events]} {self.notes[-3:]}') from None
-        return found()
+def check(name, body):
+    if not harness.QUICK or name.endswith(QUICK):
+        harness.check(name, lambda: body(tempfile.mkdtemp(dir=folder)), only=FILTER)
 
 
 def same(one, other):
@@ -107,7 +42,6 @@ def settings(at, port):
 
 class LibTorrent:
     name = 'libtorrent'
-    program = None
     more = {}
 
     def open(self, at, torrent, place, peer, seed):
@@ -148,7 +82,6 @@ class ByTable(LibTorrent):
 
 class Aria2:
     name = 'aria2'
-    program = 'aria2c'
 
     def open(self, at, torrent, place, peer, seed):
         more = ['--check-integrity=true', '--seed-ratio=0.0', '--seed-time=999'] if seed else ['--seed-time=0', '--file-allocation=none']
@@ -166,7 +99,6 @@ class Aria2:
 
 class Transmission:
     name = 'transmission'
-    program = 'transmission-daemon'
     # Nodes of the table, as from its last run.
     remembers = []
 
@@ -204,9 +136,8 @@ os.makedirs(f'{source}/holiday/sea')
 for name, size in {'sea/one.jpg': 3_000_001, 'sea/empty': 0, 'ü — two.txt': 17, 'film': 20_000_000}.items():
     with open(f'{source}/holiday/{name}', 'wb') as file:
         file.write(os.urandom(size))
-tracker = Starling('tracker', '--listen', '81.2.3.9:6969')
+tracker = Starling('tracker', '--listen', '81.2.3.9:6969', outlives_check=True)
 addresses = tracker.event('listening')
-running.remove(tracker.process)
 
 
 def create(place, *more):
@@ -221,7 +152,6 @@ def create(place, *more):
 
 def tracker_knows_a_seed(file):
     """Who asks before that hears of nobody, and may ask again only after a minute."""
-    time.sleep(0.1)  # It answers twenty questions a second.
     wanted = urllib.parse.quote_from_bytes(libtorrent.torrent_info(file).info_hash().to_bytes())
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
             addresses['http'].replace('/announce', f'/scrape?info_hash={wanted}')) as answer:
@@ -235,7 +165,7 @@ def seeds(other, link, by):
         one = other()
         port = one.open('81.2.3.1', file, source, None, True)
         if by:
-            until(f'the tracker has heard of {one.name}', lambda: tracker_knows_a_seed(file))
+            until(f'the tracker has heard of {one.name}', lambda: tracker_knows_a_seed(file), interval=TRACKER_INTERVAL)
         peer = [] if by else ['--peer', f'81.2.3.1:{port}']
         os.mkdir(f'{place}/got')
         Starling('torrent', 'get', magnet if link else file, '--output', f'{place}/got', '--host', '81.2.3.2', '--private', *peer).event('received')
@@ -262,17 +192,17 @@ def leeches(other, link, by):
 
 for program in LibTorrent, Aria2, Transmission:
     n = program.name
-    check(f'{n} gives by a torrent file and an HTTP tracker', seeds(program, False, addresses['http']), program.program)
-    check(f'{n} gives by a magnet link and a UDP tracker', seeds(program, True, addresses['udp']), program.program)
-    check(f'{n} fetches by a torrent file and a UDP tracker', leeches(program, False, addresses['udp']), program.program)
-    check(f'{n} fetches by a magnet link and an HTTP tracker', leeches(program, True, addresses['http']), program.program)
-    check(f'{n} gives without a tracker', seeds(program, True, None), program.program)
-check('libtorrent fetches without a tracker', leeches(LibTorrent, True, None))
+    check(f'{n} seeds by a torrent file and an HTTP tracker', seeds(program, False, addresses['http']))
+    check(f'{n} seeds by a magnet link and a UDP tracker', seeds(program, True, addresses['udp']))
+    check(f'{n} downloads by a torrent file and a UDP tracker', leeches(program, False, addresses['udp']))
+    check(f'{n} downloads by a magnet link and an HTTP tracker', leeches(program, True, addresses['http']))
+    check(f'{n} seeds without a tracker', seeds(program, True, None))
+check('libtorrent downloads without a tracker', leeches(LibTorrent, True, None))
 
-check('libtorrent gives by uTP alone', seeds(ByUtp, False, None))
-check('libtorrent fetches by uTP alone', leeches(ByUtp, False, None))
-check('libtorrent gives in disguise only', seeds(Disguised, False, None))
-check('libtorrent fetches in disguise only', leeches(Disguised, False, None))
+check('libtorrent seeds by uTP alone', seeds(ByUtp, False, None))
+check('libtorrent downloads by uTP alone', leeches(ByUtp, False, None))
+check('libtorrent seeds with MSE only', seeds(Disguised, False, None))
+check('libtorrent downloads with MSE only', leeches(Disguised, False, None))
 
 
 def padded(place):
@@ -323,18 +253,15 @@ def by_table(program):
             if program is ByTable:
                 # By itself it asks once in a quarter of an hour, and the first time before it knows a node.
                 one.handle.force_dht_announce()
-            time.sleep(1)
             return one.whole()
 
-        until(f'{one.name} has it', whole, 200)
+        until(f'{one.name} has it', whole, 200, interval=1)
         one.close()
     return body
 
 
 for program in ByTable, Aria2, Transmission:
-    check(f'Starling and {program.name} find a seed by the distributed table', by_table(program), program.program)
+    check(f'Starling and {program.name} find a seed through the DHT', by_table(program))
 
 tracker.process.terminate()
-shutil.rmtree(folder, ignore_errors=True)
-print(f'{counts["passed"]} passed, {counts["failed"]} failed, {counts["skipped"]} skipped')
-sys.exit(1 if counts['failed'] else 0)
+finish()

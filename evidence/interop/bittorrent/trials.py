@@ -1,28 +1,26 @@
 """The checks of ./trials."""
-import filecmp, json, os, random, re, shutil, socket, statistics, struct, subprocess, sys, tempfile, threading, time
+import filecmp, json, os, random, re, socket, statistics, struct, subprocess, sys, tempfile, threading, time
 
-STARLING = os.environ['STARLING']
+import harness
+from harness import STARLING, check, expect, finish
+
 KILLS = int(sys.argv[1]) if len(sys.argv) > 1 else 20
 MIB = int(sys.argv[2]) if len(sys.argv) > 2 else 256
 FILTER = sys.argv[3] if len(sys.argv) > 3 else ''
 PIECE = 1 << 20
-PATIENCE = 120
+TIMEOUT = 120
 # Heads of packets and messages, acknowledgements, handshakes.
 OVERHEAD_SHARE, OVERHEAD_BYTES = 0.01, PIECE // 2
 # The record of whole pieces beside NAME.part: a head, then four bytes for each.
 RECORD_HEAD = 32
 MEETING = ['--relay-url', 'ws://127.0.0.1:4000/v1', '--transit-helper', 'none']
 
-counts = {'passed': 0, 'failed': 0}
 folder = tempfile.mkdtemp(dir='/dev/shm')
 source = f'{folder}/file'
-running = []
 
 
 def start(*arguments):
-    process = subprocess.Popen([STARLING, *arguments, '--json'], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
-    running.append(process)
-    return process
+    return harness.start(STARLING, *arguments, '--json', stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
 
 
 def event(process, name):
@@ -32,14 +30,9 @@ def event(process, name):
     raise AssertionError(f'it ended without saying {name}: {process.stderr.read().decode()}')
 
 
-def expect(true, what):
-    if not true:
-        raise AssertionError(what)
-
-
 def finished(process, place):
     """Its notes, once it has ended well."""
-    _, notes = process.communicate(timeout=PATIENCE)
+    _, notes = process.communicate(timeout=TIMEOUT)
     expect(process.returncode == 0, notes.decode())
     expect(filecmp.cmp(source, f'{place}/file', shallow=False), 'the file is another one')
     return notes.decode()
@@ -58,11 +51,11 @@ def whole_pieces(place):
 
 
 def await_pieces(process, place, count):
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT
     while whole_pieces(place) < count:
         if process.poll() is not None and whole_pieces(place) < count:
             raise AssertionError(f'it ended with {process.returncode}: {process.stderr.read().decode()}')
-        expect(time.monotonic() < end, f'no {count} pieces in {PATIENCE} s')
+        expect(time.monotonic() < end, f'no {count} pieces in {TIMEOUT} s')
         time.sleep(0.001)
 
 
@@ -144,34 +137,14 @@ def broken_blocks():
     return re.search(r'\d+ pieces came wrong', notes).group() + ', those on their way to the disk included'
 
 
-def check(name, body, *arguments):
-    if FILTER not in name:
-        return
-    try:
-        print(f'ok    {name}: {body(*arguments)}', flush=True)
-        counts['passed'] += 1
-    except Exception as error:
-        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
-        counts['failed'] += 1
-    finally:
-        for process in running:
-            process.kill()
-            process.communicate()
-        running.clear()
-
-
-try:
-    if MIB % 8:
-        sys.exit(f'trials: MIB is a multiple of 8, not {MIB}')
-    with open(source, 'wb') as made:
-        for _ in range(MIB):
-            made.write(os.urandom(PIECE))
-    subprocess.run([STARLING, 'torrent', 'create', source, '--output', f'{source}.torrent', '--piece-size', '1MiB'], check=True, capture_output=True)
-    for what, one_way in ('a torrent', by_torrent), ('a file by a code', by_code):
-        for point in 10, 50, 90:
-            check(f'{what} goes on after kill -9 at {point} %', killed, one_way, point)
-    check('a seed that breaks 1 % of its blocks is banned, and the file is right', broken_blocks)
-finally:
-    shutil.rmtree(folder)
-print(f"{counts['passed']} passed, {counts['failed']} failed, 0 skipped")
-sys.exit(counts['failed'] > 0)
+if MIB % 8:
+    sys.exit(f'trials: MIB must be a multiple of 8, not {MIB}')
+with open(source, 'wb') as made:
+    for _ in range(MIB):
+        made.write(os.urandom(PIECE))
+subprocess.run([STARLING, 'torrent', 'create', source, '--output', f'{source}.torrent', '--piece-size', '1MiB'], check=True, capture_output=True)
+for what, transfer in ('a torrent', by_torrent), ('a transfer by code', by_code):
+    for point in 10, 50, 90:
+        check(f'{what} resumes after kill -9 at {point} %', killed, transfer, point, only=FILTER)
+check('a seeder that corrupts 1 % of its blocks is banned, and the file is correct', broken_blocks, only=FILTER)
+finish()

@@ -1,92 +1,23 @@
 """The checks of ./run, and the other programs."""
-import filecmp, json, os, re, shutil, signal, subprocess, sys, tempfile, threading, time
+import filecmp, json, os, signal, subprocess, sys, tempfile, time
 
-STARLING = os.environ['STARLING']
+import harness
+from harness import STARLING, TIMEOUT, finish, start, until
+
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
-PATIENCE = 60
 MIB = 1 << 20
-counts = {'passed': 0, 'failed': 0, 'skipped': 0}
-folder = tempfile.mkdtemp(prefix='sharing')
-running = []
 
 
-def start(*command, **more):
-    process = subprocess.Popen(command, **{'stdin': subprocess.DEVNULL, **more})
-    running.append(process)
-    return process
+def check(name, body, variable=None):
+    """`variable` is the environment variable that names the foreign program, if the check needs one."""
+    missing = variable and not os.path.exists(os.environ.get(variable, '')) and f'{variable} does not name the program'
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as place:
+        harness.check(name, body, place, only=FILTER, missing=missing)
 
 
-def end_all():
-    for process in running:
-        process.terminate()
-    for process in running:
-        try:
-            process.wait(10)
-        except subprocess.TimeoutExpired:
-            process.kill()
-    running.clear()
-
-
-def check(name, body, needs=None):
-    if FILTER not in name:
-        return
-    if needs and not os.path.exists(os.environ.get(needs, '')):
-        counts['skipped'] += 1
-        print(f'skip  {name}: {needs} does not name it', flush=True)
-        return
-    began = time.monotonic()
-    place = tempfile.mkdtemp(dir=folder)
-    try:
-        body(place)
-        counts['passed'] += 1
-        print(f'ok    {name} ({time.monotonic() - began:.1f} s)', flush=True)
-    except Exception as error:
-        counts['failed'] += 1
-        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
-    finally:
-        end_all()
-
-
-def until(what, condition, seconds=PATIENCE):
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError(f'gave up waiting: {what}')
-        time.sleep(0.05)
-
-
-class Starling:
-    """A command that goes on; its events are the lines of JSON that it prints."""
-
-    def __init__(self, *arguments):
-        self.events, self.notes = [], []
-        self.process = start(STARLING, *arguments, '--json',
-                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        threading.Thread(target=self.read, daemon=True).start()
-        threading.Thread(target=lambda: self.notes.extend(self.process.stderr), daemon=True).start()
-
-    def read(self):
-        for line in self.process.stdout:
-            self.events.append(json.loads(line))
-
-    def type(self, line):
-        self.process.stdin.write(line + '\n')
-        self.process.stdin.flush()
-
-    def event(self, name, seconds=PATIENCE, fits=lambda event: True):
-        def found():
-            return next((event for event in self.events if event['event'] == name and fits(event)), None)
-        def over():
-            if self.process.poll() is not None and not found():
-                time.sleep(0.2)
-                if not found():
-                    raise RuntimeError(f'it ended with {self.process.returncode}: {"".join(self.notes).strip()}')
-            return found()
-        try:
-            until(f'starling says {name}', over, seconds)
-        except TimeoutError as error:
-            raise TimeoutError(f'{error}; it has said {self.events} {"".join(self.notes).strip()}') from None
-        return found()
+def interactive(*arguments):
+    """A command that runs for as long as its standard input is open."""
+    return harness.Starling(*arguments, stdin=subprocess.PIPE)
 
 
 def shared(place, name, bytes_=3 * MIB + 17):
@@ -98,10 +29,17 @@ def shared(place, name, bytes_=3 * MIB + 17):
 
 
 def once(place, *arguments):
-    """A command that searches, fetches the first file and ends; where it is."""
-    ended = subprocess.run([STARLING, *arguments, '--get', '--json', '--output', place],
-                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE)
-    events = [json.loads(line) for line in ended.stdout.splitlines()]
+    """Searches, downloads the first result and returns the `received` event.
+
+    A peer announces its files after it has connected, and no event says when they are indexed, so a search without results is repeated.
+    """
+    deadline = time.monotonic() + TIMEOUT
+    while True:
+        ended = subprocess.run([STARLING, *arguments, '--get', '--json', '--output', place],
+                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
+        events = [json.loads(line) for line in ended.stdout.splitlines()]
+        if any(event['event'] == 'found' for event in events) or time.monotonic() > deadline:
+            break
     received = next((event for event in events if event['event'] == 'received'), None)
     if ended.returncode != 0 or not received:
         raise RuntimeError(f'it ended with {ended.returncode}: {ended.stderr.strip()} {events}')
@@ -116,7 +54,7 @@ def same(received, original):
 # ---- Gnutella
 
 def gnutella(*arguments):
-    return Starling('gnutella', *arguments)
+    return interactive('gnutella', *arguments)
 
 
 def hub(port=6346):
@@ -134,7 +72,6 @@ def leaf(address, *arguments):
 def among_leaves(place):
     hub()
     leaf('81.2.3.2', shared(place + '/music', 'Nocturne für Anna.ogg'))
-    time.sleep(1)
     received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'nocturne fur')
     same(received, place + '/music/Nocturne für Anna.ogg')
     if not received['checked']:
@@ -145,7 +82,6 @@ def behind_a_firewall(place):
     hub()
     # The firewall: whoever connects to its address reaches nobody, since it says another one.
     leaf('81.2.3.2', shared(place + '/music', 'etude.ogg'), '--firewalled')
-    time.sleep(1)
     received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'etude')
     same(received, place + '/music/etude.ogg')
 
@@ -154,8 +90,10 @@ def goes_on(place):
     """Both ends are killed half-way; the file is fetched to its end by the same command."""
     hub()
     original = shared(place + '/music', 'long.ogg', 600 * MIB) + '/long.ogg'
+    shared(place + '/music', 'probe.ogg', 1)
     leaf('81.2.3.2', place + '/music')
-    time.sleep(1)
+    # Once the small file is found, the ultrapeer has the leaf's routing table.
+    once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'probe')
     command = ['gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'long', '--get', '--output', place]
     first = start(STARLING, *command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     part = place + '/long.ogg.part'
@@ -164,7 +102,7 @@ def goes_on(place):
     first.wait()
     if os.path.exists(place + '/long.ogg'):
         raise AssertionError('it was there before it could be killed')
-    ended = subprocess.run([STARLING, *command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE)
+    ended = subprocess.run([STARLING, *command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
     if ended.returncode != 0 or 'goes on' not in ended.stderr:
         raise AssertionError(f'it ended with {ended.returncode}: {ended.stderr}')
     same({'path': place + '/long.ogg'}, original)
@@ -273,18 +211,17 @@ def bun(place):
 # ---- Napster
 
 def napster(place, server):
-    owner = Starling('napster', shared(place + '/music', 'Nocturne (für Anna).mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'anna')
+    owner = interactive('napster', shared(place + '/music', 'Nocturne (für Anna).mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'anna')
     owner.event('joined')
-    firewalled = Starling('napster', shared(place + '/hidden', 'etude.mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'berta', '--firewalled')
+    firewalled = interactive('napster', shared(place + '/hidden', 'etude.mp3'), '--server', server, '--listen', '81.2.3.1:0', '--nick', 'berta', '--firewalled')
     firewalled.event('joined')
-    time.sleep(0.5)
     seeker = ['napster', '--server', server, '--listen', '81.2.3.1:0', '--search']
     same(once(place, *seeker, 'nocturne anna'), place + '/music/Nocturne (für Anna).mp3')
     same(once(place, *seeker, 'etude'), place + '/hidden/etude.mp3')
 
 
 def our_server(place):
-    server = Starling('napster', '--serve', '--listen', '81.2.3.1:8888')
+    server = interactive('napster', '--serve', '--listen', '81.2.3.1:8888')
     server.event('listening')
     napster(place, '81.2.3.1:8888')
 
@@ -296,19 +233,17 @@ def opennap(place):
         out.write(f'server_ports 8888\nlisten_addr 81.2.3.1\nconfig_dir {place}\n')
     start('unshare', '-U', '--map-user=1000', os.environ['STARLING_OPENNAP'], '-c', place + '/config',
           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    time.sleep(1)
+    until('opennap listens', lambda: subprocess.check_output(['ss', '-Hltn', 'sport = :8888']))
     napster(place, '81.2.3.1:8888')
 
 
 check('Gnutella: two leaves of an ultrapeer, links deflated, the digest checked', among_leaves)
-check('Gnutella: whoever cannot be reached brings the file', behind_a_firewall)
-check('Gnutella: after kill -9 the same command goes on', goes_on)
+check('Gnutella: a firewalled leaf pushes the file', behind_a_firewall)
+check('Gnutella: after kill -9 the same command resumes', goes_on)
 check('Gnutella: servents of protocol 0.4', protocol_04)
 check('Gnutella: below gtk-gnutella', gtk_above, 'STARLING_GTK_GNUTELLA')
 check('Gnutella: above gtk-gnutella', gtk_below, 'STARLING_GTK_GNUTELLA')
 check('Gnutella: beside GnutellaBun', bun, 'STARLING_GNUTELLABUN')
 check('Napster: our server, one owner of two reachable', our_server)
 check('Napster: opennap as the server', opennap, 'STARLING_OPENNAP')
-shutil.rmtree(folder, ignore_errors=True)
-print(f'{counts["passed"]} passed, {counts["failed"]} failed, {counts["skipped"]} skipped')
-sys.exit(1 if counts['failed'] else 0)
+finish()

@@ -5,8 +5,7 @@ import os from 'node:os'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
 import { endAll as endOurs } from '../../lib/children.mjs'
-import { findJava } from '../../lib/java.mjs'
-import { build, findNode, js, starling } from './peers.mjs'
+import { js, starling } from './peers.mjs'
 
 const { values: args } = parseArgs({
   options: {
@@ -197,15 +196,14 @@ function progress (text) {
 const firstLine = text => text.trim().split('\n')[0]
 
 function machine () {
-  const java = findJava()
   return {
     cpu: os.cpus()[0].model,
     cpus: os.cpus().length,
     memoryGiB: Math.round(os.totalmem() / 2 ** 30),
     kernel: `${os.type()} ${os.release()}`,
     load: os.loadavg().map(value => Number(value.toFixed(2))),
-    node: execFileSync(findNode(), ['--version'], { encoding: 'utf8' }).trim(),
-    java: args['js-only'] || !java ? null : firstLine(execFileSync(java, ['--version'], { encoding: 'utf8' })),
+    node: process.version,
+    java: args['js-only'] ? null : firstLine(execFileSync(process.env.JAVA, ['--version'], { encoding: 'utf8' })),
     'js-libp2p': JSON.parse(readFileSync(new URL('package.json', import.meta.url))).dependencies.libp2p,
     date: new Date().toISOString()
   }
@@ -237,7 +235,6 @@ function table (results) {
   return rows.map(row => row.map((value, column) => value.padEnd(widths[column])).join('  ').trimEnd()).join('\n')
 }
 
-if (!args['js-only']) build()
 release?.build()
 const about = machine()
 const results = {}

@@ -1,65 +1,24 @@
 // Starling's commands beside js-libp2p: `./starling host` with a js dialer, `ping`, `identify`, `perf`, `call` to a js host.
-import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { check, require } from '../../lib/checks.mjs'
-import { Child, endAll } from '../../lib/children.mjs'
+import { endAll } from '../../lib/children.mjs'
+import { Running, runForJson, runStarling } from '../../lib/starling.mjs'
 import { js } from './peers.mjs'
 
-const launcher = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..', 'starling')
 const MIB = 1 << 20
 const PATIENCE_MS = 120_000
-/** A first build on a machine that has other things to do. */
-const BUILD_MS = 900_000
 const LISTEN = { tcp: '/ip4/127.0.0.1/tcp/0', ws: '/ip4/127.0.0.1/tcp/0/ws' }
 const SECURITY_IDS = { noise: '/noise', tls: '/tls/1.0.0' }
 const bare = addr => addr.replace(/\/p2p\/[^/]+$/, '')
 
-/** `./starling host`, which ends on SIGTERM. */
-class HostCommand extends Child {
-  constructor (options) {
-    super('starling host', launcher, ['host', ...options, '--json'])
-  }
-
-  async quit () {
-    return this.exit ?? this.terminate()
-  }
-}
-
-/** Runs a command to its end with something on its standard input; its lines of JSON are parsed. */
-function starling (args, input = '', patienceMs = PATIENCE_MS) {
-  return new Promise((resolve, reject) => {
-    const child = spawn(launcher, args, { stdio: ['pipe', 'pipe', 'pipe'] })
-    const out = []
-    let err = ''
-    const timer = setTimeout(() => child.kill('SIGKILL'), patienceMs)
-    child.stdin.on('error', () => {})
-    child.stdin.end(input)
-    child.stdout.on('data', piece => out.push(piece))
-    child.stderr.on('data', text => { err += text })
-    child.on('error', reject)
-    child.on('close', code => {
-      clearTimeout(timer)
-      resolve({ code, err, out: Buffer.concat(out) })
-    })
-  })
-}
-
 /** The events a command printed with --json; it must have ended well. */
 async function events (...args) {
-  const { code, out, err } = await starling([...args, '--json'])
+  const { code, out, err, lines } = await runForJson(args)
   require(code === 0, `starling ${args[0]} ended with ${code}: ${err.slice(-800)}${out.toString().slice(-800)}`)
-  return out.toString().trim().split('\n').map(line => JSON.parse(line))
+  return lines
 }
 
 const ofKind = (list, kind) => list.filter(({ event }) => event === kind)
-
-/** Once, so that the first check does not take the time of a build. */
-export const buildCommands = async () => {
-  const { code, err } = await starling(['--version'], '', BUILD_MS)
-  require(code === 0, err.slice(-2000))
-}
 
 /** @param named runs a check unless it is not wanted */
 export async function commands (transport, security, named) {
@@ -73,7 +32,7 @@ export async function commands (transport, security, named) {
 }
 
 async function hostCommand (transport, security, named) {
-  const host = new HostCommand(['--listen', LISTEN[transport], '--security', security, '--echo', '--perf'])
+  const host = new Running(null, 'host', '--listen', LISTEN[transport], '--security', security, '--echo', '--perf')
   const dialer = js('dialer', { security: [security] })
   await dialer.ready()
   let peer = null
@@ -140,20 +99,20 @@ async function clientCommands (transport, security, named) {
   })
   await named('starling call, half-close respected', async () => {
     const input = Buffer.alloc(3 * MIB + 1, 'what goes in ')
-    const { code, out, err } = await starling(['call', addr, '/starling/pattern/digest/1.0.0', '--security', security], input)
+    const { code, out, err } = await runStarling(['call', addr, '/starling/pattern/digest/1.0.0', '--security', security], { input })
     require(code === 0, `exit code ${code}: ${err.slice(-500)}`)
     const expected = `${createHash('sha256').update(input).digest('hex')} ${input.length}\n`
     require(out.toString() === expected, `answered ${out.toString().slice(0, 200)}`)
   })
   await named('starling call, all bytes come back', async () => {
     const input = Buffer.from(Array.from({ length: 256 }, (_, i) => i))
-    const { code, out, err } = await starling(['call', addr, '/echo/1.0.0', '--security', security], input)
+    const { code, out, err } = await runStarling(['call', addr, '/echo/1.0.0', '--security', security], { input })
     require(code === 0 && out.equals(input), `exit code ${code}, ${out.length} bytes: ${err.slice(-500)}`)
   })
   await named('starling call, a reset is an error', async () => {
     const after = Buffer.alloc(8 + 100)
     after.writeBigUInt64BE(100n)
-    const { code, err } = await starling(['call', addr, '/starling/pattern/reset/1.0.0', '--security', security], after)
+    const { code, err } = await runStarling(['call', addr, '/starling/pattern/reset/1.0.0', '--security', security], { input: after })
     require(code !== 0 && err.length > 0, `exit code ${code}, stderr ${JSON.stringify(err)}`)
   })
 }

@@ -1,19 +1,10 @@
 // Starts hosts of both kinds, which take the same commands and make the same reports.
-import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Child } from '../../lib/children.mjs'
-import { classpath, findJava } from '../../lib/java.mjs'
+import { driver } from '../../lib/java.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
-const OLDEST_NODE = 22
-
-/** A Node that js-libp2p runs on: this one if it is new enough, else the one of the packages; null without any. */
-export function findNode () {
-  if (Number(process.versions.node.split('.')[0]) >= OLDEST_NODE) return process.execPath
-  const installed = join(here, 'node_modules', `node-${process.platform}-${process.arch}`, 'bin', 'node')
-  return existsSync(installed) ? installed : null
-}
 
 let nextId = 1
 
@@ -59,29 +50,11 @@ export class Host extends Child {
 
 /** @param options see README.md; @returns a host that may not yet be ready */
 export function js (name, options = {}) {
-  return new Host('js', name, findNode(), [join(here, 'js-peer.mjs'), JSON.stringify(options)])
+  return new Host('js', name, process.execPath, [join(here, 'js-peer.mjs'), JSON.stringify(options)])
 }
 
-/** What ./starling says too: Netty's epoll, its buffers, and no samples for finding leaks. */
-const NETTY = [
-  '--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow', '-Dio.netty.leakDetection.level=disabled'
-]
-
-let starlingCommand = null
-
-/** Builds what the hosts of Starling need; once, before the first of them. */
-export function build () {
-  starlingCommand = starlingProgram('dev.starling.interop.libp2p.HostMain')
-}
-
-/** Builds and returns the command that runs a class of ../drivers/src. */
-export function starlingProgram (main) {
-  const java = findJava()
-  if (!java) throw new Error('no JDK 25 or newer was found: install one or set JAVA_HOME')
-  return [java, '-Xmx512m', '-XX:+UseSerialGC', ...NETTY, '-cp', classpath(), main]
-}
+export const HOST_JVM = ['-Xmx512m', '-XX:+UseSerialGC']
 
 export function starling (name, options = {}) {
-  const [java, ...args] = starlingCommand
-  return new Host('starling', name, java, [...args, JSON.stringify(options)])
+  return new Host('starling', name, ...driver('dev.starling.interop.libp2p.HostMain', options, HOST_JVM))
 }

@@ -1,11 +1,11 @@
 // Starling beside js-libp2p on loopback: every combination of transport, security and direction. Started by ./run.
 import { parseArgs } from 'node:util'
-import { check, finish, skip } from '../../lib/checks.mjs'
+import { check, finish, quick, skip } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
-import { buildCommands, commands } from './commands.mjs'
+import { commands } from './commands.mjs'
 import { certificate } from './certificate.mjs'
 import { eitherWay, tlsOnly, withDefaults } from './defaults.mjs'
-import { build, findNode, js, starling } from './peers.mjs'
+import { js, starling } from './peers.mjs'
 import { Pair } from './scenarios.mjs'
 
 const { values: args } = parseArgs({
@@ -21,11 +21,14 @@ const SECURITIES = ['noise', 'tls']
 const KEYS = ['secp256k1', 'RSA'] // Ed25519 is what all else uses; no host of js-libp2p has an ECDSA key
 const DIRECTIONS = args['js-only'] ? [[js, js]] : [[js, starling], [starling, js]]
 
+/** The scenarios of quick mode: each transport, each security protocol and each direction, and the commands once. */
+const QUICK = ['js → starling tcp noise yamux', 'starling → js ws tls yamux', 'starling → js quic', 'commands tcp noise']
+
 const kindOf = start => start === js ? 'js' : 'starling'
 
 /** Runs a scenario if its title is wanted; what breaks it is a failed check. */
 async function scenario (title, body) {
-  if (!title.includes(ofTitle)) return
+  if (!title.includes(ofTitle) || (quick && !QUICK.includes(title))) return
   try {
     await body(title)
   } catch (error) {
@@ -121,7 +124,6 @@ async function allDefaults () {
 
 /** What people type, with a host of js-libp2p at the other end. */
 async function allCommands () {
-  await check('commands: build', buildCommands)
   for (const transport of TRANSPORTS) {
     for (const security of SECURITIES) {
       await scenario(`commands ${transport} ${security}`, title => commands(transport, security, async (name, body) => {
@@ -131,9 +133,5 @@ async function allCommands () {
   }
 }
 
-if (!findNode()) {
-  skip('interop with js-libp2p', 'it needs Node 22, and neither is this one nor is one in the packages')
-} else if (args['js-only'] || await check('build', async () => build())) {
-  await all()
-}
+await all()
 finish()

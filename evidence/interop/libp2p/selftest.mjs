@@ -1,8 +1,8 @@
 // The harness against itself: js-libp2p on both sides, the listener broken on purpose in one way after the other. Exactly
 // the checks that can see the fault have to fail.
-import { check, finish, require, skip } from '../../lib/checks.mjs'
+import { check, finish, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
-import { findNode, js } from './peers.mjs'
+import { js } from './peers.mjs'
 import { Pair } from './scenarios.mjs'
 
 const LISTEN = { listen: ['/ip4/127.0.0.1/tcp/0', '/ip4/127.0.0.1/tcp/0/ws'], security: ['noise'] }
@@ -44,20 +44,16 @@ async function failuresOf (fault) {
   return failed
 }
 
-if (!findNode()) {
-  skip('the harness against itself', 'it needs Node 22, and neither is this one nor is one in the packages')
-} else {
-  for (const [fault, seenBy] of Object.entries(FAULTS)) {
-    if (process.argv[2] && process.argv[2] !== fault) continue
-    await check(`broken on purpose: ${fault}`, async () => {
-      const failed = await failuresOf(fault)
-      for (const part of seenBy) {
-        require(failed.some(name => name.includes(part)), `"${part}" did not notice; failed: ${failed.join('; ') || 'none'}`)
-      }
-      const others = failed.filter(name => !seenBy.some(part => name.includes(part)))
-      require(others.length === 0, `failed though nothing of theirs is broken: ${others.join('; ')}`)
-      return `${failed.length} checks failed`
-    })
-  }
+for (const [fault, seenBy] of Object.entries(FAULTS)) {
+  if (process.argv[2] && process.argv[2] !== fault) continue
+  await check(`broken on purpose: ${fault}`, async () => {
+    const failed = await failuresOf(fault)
+    for (const part of seenBy) {
+      require(failed.some(name => name.includes(part)), `"${part}" did not notice; failed: ${failed.join('; ') || 'none'}`)
+    }
+    const others = failed.filter(name => !seenBy.some(part => name.includes(part)))
+    require(others.length === 0, `failed though nothing of theirs is broken: ${others.join('; ')}`)
+    return `${failed.length} checks failed`
+  })
 }
 finish()

@@ -1,26 +1,14 @@
 // Starling's multicast DNS beside that of js-libp2p, and beside itself over IPv6, on a cable between two namespaces.
-import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { check, finish, require, skip } from '../../lib/checks.mjs'
+import { check, finish, require } from '../../lib/checks.mjs'
 import { Child, endAll } from '../../lib/children.mjs'
-import { buildPeer, findJava } from '../../lib/java.mjs'
-import { lay, missing } from './namespaces.mjs'
+import { driver } from '../../lib/java.mjs'
+import { poll, sleep } from '../../lib/waiting.mjs'
+import { lay } from './namespaces.mjs'
 
-const here = fileURLToPath(import.meta.url)
 const JS_ID = '12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq'
 const JS_ADDRESSES = ['/ip4/192.168.77.2/tcp/4001', '/ip4/192.168.77.2/tcp/4002/ws', '/ip6/fd00::2/udp/4003/quic-v1']
 const OWN_ADDRESSES = ['/ip4/0.0.0.0/tcp/5001', '/ip4/0.0.0.0/tcp/5002/ws']
-
-function outside () {
-  const why = missing() ?? (findJava() ? null : 'there is no JDK 25')
-  if (why) {
-    skip('multicast DNS beside js-libp2p', why)
-    return finish()
-  }
-  const environment = { ...process.env, INTEROP_JAVA: JSON.stringify([findJava(), ...buildPeer().slice(0, -1)]) }
-  const inner = spawnSync('unshare', ['-Urn', process.execPath, here], { env: environment, stdio: 'inherit' })
-  process.exitCode = inner.status ?? 1
-}
 
 const same = (one, other) => JSON.stringify([...one].sort()) === JSON.stringify([...other].sort())
 
@@ -28,11 +16,10 @@ const same = (one, other) => JSON.stringify([...one].sort()) === JSON.stringify(
 const found = (child, peer, addresses) => child.heard(
   'found', report => report.peer === peer && same(report.addresses, addresses), 20_000)
 
-async function inside () {
-  const [java, ...args] = JSON.parse(process.env.INTEROP_JAVA)
+async function all () {
   const cable = await lay()
   const starling = (name, settings, wrap = (command, more) => [command, more], main = 'MdnsPeer') =>
-    new Child(name, ...wrap(java, [...args, `dev.starling.interop.${main}`, JSON.stringify(settings)]))
+    new Child(name, ...wrap(...driver(`dev.starling.interop.${main}`, settings)))
   try {
     await besideJs(cable, starling)
     await besideItself(cable, starling)
@@ -62,7 +49,7 @@ async function besideJs (cable, starling) {
     const since = own.reports.length
     const before = (await own.ask('counters', {}, 'counters')).counters
     const began = performance.now()
-    await new Promise(resolve => setTimeout(resolve, 5000))
+    await sleep(5000) // the period over which the rate is measured
     const after = (await own.ask('counters', {}, 'counters')).counters
     const seconds = (performance.now() - began) / 1000
     const rejected = Object.keys(after).filter(name => name.startsWith('rejected.') && after[name] > 0)
@@ -106,13 +93,7 @@ async function wholePeers (cable, starling) {
   await js.heard('ready')
   await check('js-libp2p finds a whole peer where it listens', () => found(js, one, ['/ip4/192.168.77.1/tcp/5011']))
   await check('the whole peer has js-libp2p in its book', async () => {
-    const until = performance.now() + 10_000
-    for (;;) {
-      const { counters } = await near.ask('counters', {}, 'counters')
-      if (counters['mdns.now.peers'] === 1 && counters['book.peers'] === 1) return
-      require(performance.now() < until, `counters: ${JSON.stringify(counters)}`)
-      await new Promise(resolve => setTimeout(resolve, 100))
-    }
+    await poll(() => near.ask('counters', {}, 'counters'), ({ counters }) => counters['mdns.now.peers'] === 1 && counters['book.peers'] === 1)
   })
   await js.quit()
   const far = starling('far peer', { seed: 5, listen: ['/ip4/0.0.0.0/tcp/5012'] }, cable.inFar, 'MdnsHost')
@@ -126,5 +107,4 @@ async function wholePeers (cable, starling) {
   require(near.errors.length === 0, `errors${near.lastErrors()}`)
 }
 
-if (process.env.INTEROP_JAVA) await inside()
-else outside()
+await all()

@@ -1,10 +1,9 @@
 // Starts a seed of the reference without its rate limit, and lets `starling bench srp` measure it beside our own.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
+import { launcher } from '../../lib/starling.mjs'
 import { reference } from './network.mjs'
 
-const launcher = process.env.STARLING ?? fileURLToPath(new URL('../../../starling', import.meta.url))
 const seed = reference('reference', { indexed: true, limitExempt: true })
 const { port } = await seed.heard('ready')
 const bench = spawn(launcher, ['bench', 'srp', '--beside', String(port), ...process.argv.slice(2)], { stdio: 'inherit' })

@@ -3,6 +3,7 @@ import dgram from 'node:dgram'
 import { createHash, randomBytes } from 'node:crypto'
 import { check, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
+import { poll, sleep } from '../../lib/waiting.mjs'
 import { faults, starling } from './network.mjs'
 import { prepare } from './reference/prepare.mjs'
 
@@ -15,7 +16,6 @@ const AT_ONCE = 10
 const HEARTBEAT_MS = 20_000
 const PATIENCE_MS = 60_000
 
-const sleep = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds))
 
 /** One that knows a seed, answers its pings, and notes what else it gets by type. */
 class Client {
@@ -66,13 +66,6 @@ class Client {
   }
 }
 
-async function until (holds, milliseconds) {
-  for (const end = Date.now() + milliseconds; Date.now() < end; await sleep(200)) {
-    if (await holds()) return true
-  }
-  return holds()
-}
-
 /** @param text how many clients; 300 where nothing is said */
 export async function crowd (text = String(CLIENTS)) {
   const count = Number(text)
@@ -92,7 +85,7 @@ export async function crowd (text = String(CLIENTS)) {
         await Promise.all(clients.slice(i, i + AT_ONCE).map(client => client.open()))
         await sleep(30)
       }
-      require(await until(async () => await connected() === count, PATIENCE_MS), `${await connected()} are`)
+      await poll(connected, now => now === count, PATIENCE_MS, 200)
     })
     await named('all are still connected after a heartbeat', async () => {
       await sleep(HEARTBEAT_MS)
@@ -102,7 +95,7 @@ export async function crowd (text = String(CLIENTS)) {
       const last = clients[count - 1]
       await last.join('crowd')
       const introductions = () => last.got.filter(type => type === 3).length
-      require(await until(() => introductions() >= Math.min(3, count - 1), PATIENCE_MS), `${introductions()} times`)
+      await poll(introductions, now => now >= Math.min(3, count - 1), PATIENCE_MS)
     })
     await named('nothing unreadable', async () => {
       const found = await faults(seed)

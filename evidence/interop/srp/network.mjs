@@ -1,31 +1,26 @@
 // Peers of both kinds with the same commands and reports.
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildPeer, findJava } from '../../lib/java.mjs'
+import { driver } from '../../lib/java.mjs'
 import { Child } from '../../lib/children.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
 const referenceScript = join(here, 'reference', 'reference-peer.mjs')
 const OWN_FAULTS = ['bad-body', 'bad-id', 'truncated', 'field-too-long', 'unsealable', 'bad-composition', 'bad-magic', 'bad-type']
 
-let starlingCommand = null
-
-/** Builds what the peers of Starling need; once, before the first of them. */
-export function build () {
-  const java = findJava()
-  if (!java) throw new Error('no JDK 25 or newer was found: install one or set JAVA_HOME')
-  starlingCommand = [java, buildPeer()]
-}
+// A reference seed must know its port before it binds it. The scripts run in a network namespace of their own, where these
+// ports are free.
+let nextSeedPort = 9001
 
 export function reference (name, options) {
-  const child = new Child(name, process.execPath, [referenceScript, JSON.stringify(options)])
+  const settings = options.indexed ? { port: nextSeedPort++, ...options } : options
+  const child = new Child(name, process.execPath, [referenceScript, JSON.stringify(settings)])
   child.kind = 'reference'
   return child
 }
 
 export function starling (name, options) {
-  const [java, args] = starlingCommand
-  const child = new Child(name, java, [...args, JSON.stringify(options)])
+  const child = new Child(name, ...driver('dev.starling.interop.InteropPeer', options))
   child.kind = 'starling'
   return child
 }

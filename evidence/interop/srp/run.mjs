@@ -1,8 +1,8 @@
 // Starling beside the unmodified public reference, live on loopback, in both roles. Started by ./run.
-import { check, finish, require } from '../../lib/checks.mjs'
+import { check, finish, quick, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
 import { crowd } from './crowd.mjs'
-import { build, faults, reference, seeds, starling } from './network.mjs'
+import { faults, reference, seeds, starling } from './network.mjs'
 import { prepare } from './reference/prepare.mjs'
 
 const CLUSTER = 'interop'
@@ -205,25 +205,23 @@ async function older () {
   await endAll()
 }
 
-if (await check('build', async () => build())) {
-  prepare(CURRENT)
-  prepare(OLDER)
-  const only = process.argv[2]
-  for (const [name, scenario] of [
-    ['starling-seeds', () => current('starling seeds', starling, {})],
-    ['reference-seeds', () => current('reference seeds', reference, { version: CURRENT, keepalive: KEEPALIVE_MS })],
-    ['changed-heads', changedHeads],
-    ['older', older],
-    ['crowd', () => crowd(process.argv[3])]
-  ]) {
-    if (only && only !== name) continue
-    try {
-      await scenario()
-    } catch (error) {
-      await check(`${name}: the scenario ran to its end`, async () => { throw error })
-    } finally {
-      await endAll()
-    }
+prepare(CURRENT)
+prepare(OLDER)
+const only = process.argv[2] ?? (quick ? 'starling-seeds' : undefined)
+for (const [name, scenario] of [
+  ['starling-seeds', () => current('starling seeds', starling, {})],
+  ['reference-seeds', () => current('reference seeds', reference, { version: CURRENT, keepalive: KEEPALIVE_MS })],
+  ['changed-heads', changedHeads],
+  ['older', older],
+  ['crowd', () => crowd(process.argv[3])]
+]) {
+  if (only && only !== name) continue
+  try {
+    await scenario()
+  } catch (error) {
+    await check(`${name}: the scenario ran to its end`, async () => { throw error })
+  } finally {
+    await endAll()
   }
 }
 finish()

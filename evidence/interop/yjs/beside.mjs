@@ -1,10 +1,11 @@
-// Random histories of two clients of Yjs and two of Starling: beside.mjs JAVA CLASSPATH [HISTORIES [SEED]]
+// Random histories of two clients of Yjs and two of Starling: beside.mjs [HISTORIES [SEED]]
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import * as Y from 'yjs'
+import { check, finish, require } from '../../lib/checks.mjs'
 
-const [java, classpath, count = '300', seed = '1'] = process.argv.slice(2)
-const partner = spawn(java, ['-XX:+UseSerialGC', '-cp', classpath, 'dev.starling.yjs.Partner'], { stdio: ['pipe', 'pipe', 'inherit'] })
+const [count = '300', seed = '1'] = process.argv.slice(2)
+const partner = spawn(process.env.JAVA, ['-XX:+UseSerialGC', '-cp', process.env.DRIVER_CLASSPATH, 'dev.starling.yjs.Partner'], { stdio: ['pipe', 'pipe', 'inherit'] })
 const lines = createInterface({ input: partner.stdout })[Symbol.asyncIterator]()
 const ask = async question => {
   partner.stdin.write(JSON.stringify(question) + '\n')
@@ -140,15 +141,11 @@ const history = async number => {
   return ends
 }
 
-let failed = 0
 for (let number = 0; number < Number(count); number++) {
-  const ends = await history(number)
-  if (new Set(ends).size > 1) {
-    failed++
-    console.log(`FAIL  history ${number} of seed ${seed}`)
-    if (failed === 1) ends.forEach((end, at) => console.log(`  ${at < 2 ? 'Yjs     ' : 'Starling'} ${end}`))
-  }
+  await check(`history ${number} of seed ${seed}`, async () => {
+    const ends = await history(number)
+    require(new Set(ends).size === 1, 'the documents differ' + ends.map((end, at) => `\n  ${at < 2 ? 'Yjs     ' : 'Starling'} ${end}`).join(''))
+  }, { printPass: false })
 }
 partner.stdin.end()
-console.log(`${Number(count) - failed} passed, ${failed} failed, 0 skipped`)
-process.exit(failed ? 1 : 0)
+finish()

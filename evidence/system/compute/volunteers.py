@@ -1,24 +1,21 @@
 """The checks of ./run."""
-import json, os, re, shutil, signal, subprocess, sys, tempfile, time
+import json, os, re, signal, sys, tempfile, time
 
-STARLING = os.environ['STARLING']
+import harness
+from harness import STARLING, check, finish
+
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
 PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), '../../../examples/compute/primes.wasm')
-PATIENCE = 240
+TIMEOUT = 240
 VOLUNTEERS = int(os.environ.get('VOLUNTEERS', '8'))
-counts = {'passed': 0, 'failed': 0}
 folder = tempfile.mkdtemp(prefix='volunteers')
-running = []
-# A script that a shell starts in the background ignores Ctrl-C, and so would its children.
-signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def start(name, *arguments):
     out = open(os.path.join(folder, name + '.out'), 'w')
     err = open(os.path.join(folder, name + '.err'), 'w')
-    process = subprocess.Popen([STARLING, *arguments, '--json'], stdin=subprocess.DEVNULL, stdout=out, stderr=err)
+    process = harness.start(STARLING, *arguments, '--json', stdout=out, stderr=err)
     process.name = name
-    running.append(process)
     return process
 
 
@@ -28,38 +25,7 @@ def events(process):
 
 
 def until(what, condition):
-    end = time.monotonic() + PATIENCE
-    while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError(f'gave up waiting: {what}')
-        time.sleep(0.1)
-
-
-def end_all():
-    for process in running:
-        process.terminate()
-    for process in running:
-        try:
-            process.wait(20)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
-    running.clear()
-
-
-def check(name, body):
-    if FILTER not in name:
-        return
-    began = time.monotonic()
-    try:
-        said = body()
-        counts['passed'] += 1
-        print(f'ok    {name} ({time.monotonic() - began:.1f} s) {said}', flush=True)
-    except Exception as error:
-        counts['failed'] += 1
-        print(f'FAIL  {name}: {type(error).__name__} {error}', flush=True)
-    finally:
-        end_all()
+    harness.until(what, condition, TIMEOUT, interval=0.1)
 
 
 def primes_below(limit):
@@ -136,7 +102,7 @@ def half_and_the_submitter_are_killed():
     if before == count:
         raise AssertionError('everything was done before anybody was killed')
     second = compute('second', place)
-    if second.wait(PATIENCE) != 0:
+    if second.wait(TIMEOUT) != 0:
         raise AssertionError(f'exit code {second.returncode}')
     compare(place + '-results', count, step)
     last = events(second)[-1]
@@ -155,10 +121,6 @@ def half_and_the_submitter_are_killed():
     return f'{before} were there, {last["computations"]} computations for the other {count - before}'
 
 
-try:
-    check(f'{VOLUNTEERS // 2} of {VOLUNTEERS} volunteers are killed, and the submitter: he goes on with the others, and every unit is right',
-          half_and_the_submitter_are_killed)
-finally:
-    shutil.rmtree(folder, ignore_errors=True)
-print(f"{counts['passed']} passed, {counts['failed']} failed, 0 skipped")
-sys.exit(1 if counts['failed'] else 0)
+check(f'{VOLUNTEERS // 2} of {VOLUNTEERS} volunteers and the submitter are killed: the job resumes, and every result is correct',
+      half_and_the_submitter_are_killed, only=FILTER)
+finish()

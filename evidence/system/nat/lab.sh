@@ -1,48 +1,23 @@
-# An internet of network namespaces, for the scripts that source this: public hosts, and homes behind the kernel's own NAT.
-# Nothing in it reaches anything outside, and all of it is gone when the script ends.
+# shellcheck shell=bash
+# Builds a small internet from network namespaces: public hosts, and hosts behind Linux NATs. Source it after lib.sh.
 #
-#   lab_missing                 prints why there can be no such internet here, or nothing
-#   lab_enter SCRIPT ARGUMENT…  runs the script again inside, and ends with it; goes on where it is inside
-#   lab_internet                the wire between all; addresses are those of LAB_NET
-#   lab_routed                  from now on all send by way of one gateway: the kernel remembers 1,024 neighbours for all namespaces
-#   lab_public NAME IP          a host with a public address
-#   lab_home NAME KIND IP       a host NAME at 10.0.N.2 behind a router r-NAME with this public address
-#   lab_in NAME COMMAND…        runs there
+#   lab_enter                   calls `isolate` and creates the bridge that connects all public addresses
+#   lab_routed                  routes later hosts through one gateway, because all namespaces share 1,024 neighbour entries
+#   lab_public NAME IP          creates a host with a public address in 11.0.0.0/16
+#   lab_home NAME KIND IP       creates a host NAME at 10.0.N.2 behind a router r-NAME with this public address
+#   lab_in NAME COMMAND…        runs a command on a host
 #
-# KIND is one of LAB_KINDS, which README.md describes.
+# KIND is one of LAB_KINDS, which README.md describes. The addresses are ordinary public ones, because some programs treat the
+# documentation and benchmark ranges as private and never dial them.
 
-# Public for every program: the ranges for documentation and benchmarks are private to some, and then never dialed.
-LAB_NET=11.0.0.0/16
 LAB_KINDS='open full arc prc prch prcr cgneim sym symblk symseq adm fw6 prc+prc prc+sym tcponly tcp443'
 lab_homes=0
 lab_gateway=
 
-# Why there can be no lab here; nothing where there can.
-lab_missing() {
-  local tool
-  for tool in ip nft unshare mount sysctl; do
-    PATH=$PATH:/usr/sbin:/sbin command -v "$tool" >/dev/null || { echo "$tool is not installed"; return; }
-  done
-  lab_unshare true 2>/dev/null || echo 'this user may not make network namespaces'
-}
-
-lab_unshare() {
-  local -a how=(--net --mount --pid --fork --kill-child --mount-proc)
-  [[ $(id -u) = 0 ]] || how+=(--user --map-root-user)
-  unshare "${how[@]}" "$@"
-}
-
 lab_enter() {
-  if [[ -z ${LAB_INSIDE:-} ]]; then
-    LAB_INSIDE=1 PATH=$PATH:/usr/sbin:/sbin lab_unshare bash "$@"
-    exit
-  fi
-  lab_prepare
-}
-
-lab_prepare() {
-  mount -t tmpfs lab /run && mkdir -p /run/netns || exit 1
-  ip link set lo up
+  need_debian nftables:nft procps:sysctl
+  isolate
+  ip netns add inet && lab_bridge inet br0 || abort 'the bridge cannot be created'
 }
 
 lab_in() {
@@ -51,7 +26,7 @@ lab_in() {
   ip netns exec "$name" "$@"
 }
 
-# lab_plug NAMESPACE INTERFACE PORT UPSTREAM BRIDGE: a cable
+# lab_plug NAMESPACE INTERFACE PORT UPSTREAM BRIDGE: connects an interface to a bridge with a veth pair
 lab_plug() {
   ip -n "$4" link add "$3" type veth peer name "$2" netns "$1"
   ip -n "$4" link set "$3" master "$5" up
@@ -64,11 +39,6 @@ lab_bridge() {
   ip -n "$1" link add "$2" type bridge
   ip -n "$1" link set "$2" up
   lab_in "$1" sysctl -qw net.bridge.bridge-nf-call-iptables=0 2>/dev/null || true
-}
-
-lab_internet() {
-  ip netns add inet
-  lab_bridge inet br0
 }
 
 lab_routed() {
@@ -104,7 +74,7 @@ lab_home() {
         && lab_behind "i-$name" "${kind%+*}" "100.64.$lab_homes.2" "$name" eth0 "10.0.$lab_homes"
       ;;
     *) lab_behind "$router" "$kind" "$wan" "$name" eth0 "10.0.$lab_homes" ;;
-  esac
+  esac || abort "the NAT $kind for $name cannot be created"
 }
 
 # lab_behind ROUTER KIND OUTER-IP NAME INTERFACE NETWORK: makes a namespace a router, with a new one behind it at NETWORK.2

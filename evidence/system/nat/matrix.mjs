@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { check, finish, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
 import { heatMap } from './picture.mjs'
-import { Running, launcher, lines } from './starling.mjs'
+import { Running } from '../../lib/starling.mjs'
+import { lines } from './starling.mjs'
 
 const kinds = process.argv.slice(2)
 
@@ -12,7 +13,7 @@ const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--rela
 const probe = (await mirror.heard('listening')).relay[0]
 for (const kind of kinds) {
   await check(`netcheck finds the NAT ${kind}`, async () => {
-    const [said] = await lines('ip', ['netns', 'exec', `caller-${kind}`, launcher, 'netcheck', '--bootstrap', probe])
+    const [said] = await lines(['netcheck', '--bootstrap', probe], `caller-${kind}`)
     // Two NATs in a row look like the outer one; which ports of TCP are let out is not asked.
     require(said.kind === (kind === 'tcp443' ? 'tcponly' : kind.split('+').at(-1)), JSON.stringify(said))
   })
@@ -27,7 +28,7 @@ for (const kind of kinds) {
   hosts[kind] = (await host.heard('listening')).peerId
   await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
 }
-const simulate = (...args) => lines(launcher, ['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
+const simulate = (...args) => lines(['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
 const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
 
 /** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */

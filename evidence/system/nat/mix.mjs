@@ -3,10 +3,11 @@ import { readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { check, finish, require } from '../../lib/checks.mjs'
 import { Child, endAll } from '../../lib/children.mjs'
-import { Running, launcher, lines, root } from './starling.mjs'
+import { Running, root } from '../../lib/starling.mjs'
+import { lines } from './starling.mjs'
 
 const homes = process.argv.slice(2)
-const [simulated] = await lines(launcher, ['simulate', 'nat-mix', '--peers', String(homes.length)])
+const [simulated] = await lines(['simulate', 'nat-mix', '--peers', String(homes.length)])
 const seed = new Running('relay', 'seed', '--listen', '11.0.0.1:9001', '--relay')
 const relay = (await seed.heard('listening')).relay[0]
 // The JDK that the launcher has found.

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { check, finish, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
-import { build, faults, seeds, starling } from '../../interop/srp/network.mjs'
+import { faults, seeds, starling } from '../../interop/srp/network.mjs'
 
 const LARGE = 100_000
 const folders = mkdtempSync(join(tmpdir(), 'starling-offline-'))
@@ -94,7 +94,7 @@ async function reads (peer, sent) {
 }
 
 try {
-  if (await check('build', async () => build())) await scenario()
+  await scenario()
 } finally {
   await endAll()
   rmSync(folders, { recursive: true, force: true })

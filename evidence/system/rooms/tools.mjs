@@ -4,25 +4,21 @@ import http from 'node:http'
 import net from 'node:net'
 import { createInterface } from 'node:readline'
 import { chromium } from 'playwright-core'
+import * as checks from '../../lib/checks.mjs'
+import { sleep, until } from '../../lib/waiting.mjs'
 
-const counts = { passed: 0, failed: 0 }
+export { sleep, until }
+
+/** The checks of quick mode: the product's own page, and the Yjs providers from npm. */
+const QUICK = ['two pages at two peers and a terminal', 'an editor from npm', 'cursor-chat from npm by the signalling']
 const filter = process.argv[1].endsWith('/rooms.mjs') ? (process.argv[2] ?? '') : ''
 const running = new Set()
 
 /** Runs a check with what it opens, which is closed again. */
 export async function check(name, body) {
-  if (!name.includes(filter)) return
-  const began = Date.now()
-  try {
-    const more = await body()
-    counts.passed++
-    console.log(`ok    ${name}${more ? `: ${more}` : ''} (${((Date.now() - began) / 1000).toFixed(1)} s)`)
-  } catch (error) {
-    counts.failed++
-    console.log(`FAIL  ${name}: ${error.message.split('\n').slice(0, 3).join(' ')}`)
-  } finally {
-    await endAll()
-  }
+  if (!name.includes(filter) || (checks.quick && !QUICK.some(start => name.startsWith(start)))) return
+  await checks.check(name, body)
+  await endAll()
 }
 
 /** What is to be done when the check is over. */
@@ -36,18 +32,8 @@ async function endAll() {
 export async function finish() {
   await endAll()
   await browser?.close()
-  console.log(`${counts.passed} passed, ${counts.failed} failed, 0 skipped`)
-  process.exit(counts.failed ? 1 : 0)
-}
-
-export const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
-
-export async function until(what, condition, ms = 30000) {
-  for (const end = Date.now() + ms; ; await sleep(50)) {
-    const now = await condition()
-    if (now) return now
-    if (Date.now() > end) throw new Error(`gave up waiting: ${what}`)
-  }
+  checks.finish()
+  process.exit()
 }
 
 export const equal = (actual, expected, what) => {

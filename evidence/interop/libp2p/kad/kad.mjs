@@ -1,20 +1,20 @@
 // Ten hosts of js-libp2p and ten of Starling in one Kademlia network: each operation from one kind to the other, and the commands of
 // ./starling in between. Started by ./run.
-import { spawn } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { check, finish, require } from '../../../lib/checks.mjs'
 import { endAll } from '../../../lib/children.mjs'
-import { Host, findNode, starlingProgram } from '../peers.mjs'
+import { driver } from '../../../lib/java.mjs'
+import { runForJson } from '../../../lib/starling.mjs'
+import { poll } from '../../../lib/waiting.mjs'
+import { HOST_JVM, Host } from '../peers.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
-const launcher = join(here, '..', '..', '..', '..', 'starling')
 const HOSTS = 10
 // Lookups lead on from there.
 const ENOUGH = 5
 const READY_MS = 120_000
 const CONTENT = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy'
-const sleep = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds))
 
 /** Hosts of one kind in one process. */
 class Hosts extends Host {
@@ -34,32 +34,16 @@ class Hosts extends Host {
   }
 }
 
-/** A command of Starling: its exit code, its JSON lines, and what it wrote on stderr. */
-function command (...args) {
-  return new Promise((resolve, reject) => {
-    const child = spawn(launcher, [...args, '--json', '--private'])
-    let out = ''
-    let err = ''
-    child.stdout.on('data', text => { out += text })
-    child.stderr.on('data', text => { err += text })
-    child.on('error', reject)
-    child.on('close', code => resolve({ code, err, lines: out.split('\n').filter(Boolean).map(line => JSON.parse(line)) }))
-  })
-}
+const command = (...args) => runForJson([...args, '--private'])
 
-const js = await new Hosts('js', 'js', findNode(), [join(here, 'js-peer.mjs'), JSON.stringify({ hosts: HOSTS })]).ready()
-const [java, ...args] = starlingProgram('dev.starling.interop.libp2p.KadMain')
-const starling = await new Hosts(
-  'starling', 'starling', java, [...args, JSON.stringify({ hosts: HOSTS, bootstrap: [js.addrs[0]] })]).ready()
+const js = await new Hosts('js', 'js', process.execPath, [join(here, 'js-peer.mjs'), JSON.stringify({ hosts: HOSTS })]).ready()
+const settings = { hosts: HOSTS, bootstrap: [js.addrs[0]] }
+const starling = await new Hosts('starling', 'starling', ...driver('dev.starling.interop.libp2p.KadMain', settings, HOST_JVM)).ready()
 
 await check(`${HOSTS} hosts of js-libp2p and ${HOSTS} of Starling know each other`, async () => {
-  let known = []
-  for (let left = 60; left > 0; left--) {
-    known = [await js.known(), await starling.known()]
-    if (known.every(count => count >= ENOUGH)) return `each ${Math.min(...known)} others or more`
-    await sleep(1000)
-  }
-  throw new Error(`some know only ${known} others`)
+  const read = async () => [await js.known(), await starling.known()]
+  const known = await poll(read, counts => counts.every(count => count >= ENOUGH), 60_000, 250)
+  return `each ${Math.min(...known)} others or more`
 })
 
 for (const [from, to] of [[js, starling], [starling, js], [starling, starling]]) {

@@ -1,10 +1,8 @@
-// The few words of Redis that the official test applications use, and a server to speak them with.
-import { spawn, spawnSync } from 'node:child_process'
+// A minimal Redis client with the commands that the official test applications use.
 import { once } from 'node:events'
 import net from 'node:net'
 
 const LINE_END = Buffer.from('\r\n')
-const STARTING_MS = 20_000
 
 /** One reply of the protocol RESP2 at the beginning of `bytes`: `[value, length]`, or null while it is not all there. */
 function parse (bytes) {
@@ -78,49 +76,5 @@ export class Redis {
 
   close () {
     this.#socket.end()
-  }
-}
-
-/** The command of the server, or null if there is none: REDIS_SERVER, or redis-server on the PATH. */
-export function findServer () {
-  const command = process.env.REDIS_SERVER ?? 'redis-server'
-  return spawnSync(command, ['--version'], { stdio: 'ignore' }).status === 0 ? command : null
-}
-
-function freePort () {
-  return new Promise((resolve, reject) => {
-    const server = net.createServer().on('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address()
-      server.close(() => resolve(port))
-    })
-  })
-}
-
-/** Starts a server on loopback that keeps nothing; returns its address and how to end it. */
-export async function startServer (command) {
-  const port = await freePort()
-  const options = ['--port', port, '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no', '--daemonize', 'no']
-  const server = spawn(command, options.map(String), { stdio: 'ignore' })
-  const address = `127.0.0.1:${port}`
-  const gone = once(server, 'exit')
-  const by = performance.now() + STARTING_MS
-  for (;;) {
-    try {
-      const redis = await Redis.connect(address)
-      await redis.ask('PING')
-      redis.close()
-      break
-    } catch (error) {
-      if (server.exitCode !== null || performance.now() > by) throw new Error(`redis-server does not answer: ${error.message}`)
-      await new Promise(resolve => setTimeout(resolve, 50))
-    }
-  }
-  return {
-    address,
-    async stop () {
-      server.kill()
-      await gone
-    }
   }
 }

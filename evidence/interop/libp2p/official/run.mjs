@@ -5,12 +5,11 @@ import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { check, finish, require, skip } from '../../../lib/checks.mjs'
-import { findNode } from '../peers.mjs'
-import { Redis, findServer, startServer } from './redis.mjs'
+import { check, finish, quick, require } from '../../../lib/checks.mjs'
+import { launcher } from '../../../lib/starling.mjs'
+import { Redis } from './redis.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
-const root = join(here, '..', '..', '..', '..')
 const MIB = 1 << 20
 const TIMEOUT_SECONDS = 120
 const ITERATIONS = 3
@@ -22,9 +21,13 @@ const { values: args } = parseArgs({
 
 /** The commands of each implementation, by suite. */
 const APPS = {
-  js: suite => [findNode(), [join(here, 'js-app.mjs'), suite]],
-  starling: suite => [join(root, 'starling'), ['interop', suite]]
+  js: suite => [process.execPath, [join(here, 'js-app.mjs'), suite]],
+  starling: suite => [launcher, ['interop', suite]]
 }
+
+/** The tests of quick mode: each suite, and each implementation as the dialer. */
+const QUICK = ['transport: starling x js (tcp, noise, yamux)', 'perf: js x starling (ws, tls, yamux)']
+const selected = title => title.includes(args.only) && (!quick || QUICK.includes(title))
 
 const running = new Set()
 
@@ -157,7 +160,7 @@ async function all (redisAddress) {
       for (const transport of ['tcp', 'ws']) {
         for (const security of ['noise', 'tls']) {
           const title = `${suite}: ${dialer} x ${listener} (${transport}, ${security}, yamux)`
-          if (!title.includes(args.only)) continue
+          if (!selected(title)) continue
           await check(title, () =>
             test(redisAddress, title, suite, dialer, listener, { TRANSPORT: transport, SECURE_CHANNEL: security }))
         }
@@ -166,21 +169,9 @@ async function all (redisAddress) {
   }
   for (const [dialer] of pairs) {
     const title = `transport: a dialer that reaches nobody fails (${dialer})`
-    if (title.includes(args.only)) await check(title, () => refused(redisAddress, dialer))
+    if (selected(title)) await check(title, () => refused(redisAddress, dialer))
   }
 }
 
-const command = findServer()
-if (!command) {
-  skip('the official contract', 'redis-server is not installed (Debian: apt-get install redis-server; elsewhere set REDIS_SERVER)')
-} else if (!findNode()) {
-  skip('the official contract', 'js-libp2p needs Node 22, and neither is this one nor is one in the packages')
-} else {
-  const server = await startServer(command)
-  try {
-    await all(server.address)
-  } finally {
-    await server.stop()
-  }
-}
+await all(process.env.REDIS_ADDR)
 finish()

@@ -1,25 +1,24 @@
 // Who is what: a relay, a host at home, and a caller at another home or with a public address; each from Starling or js-libp2p.
-import { spawn } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { check, finish, require } from '../../../lib/checks.mjs'
+import { check, finish, quick, require } from '../../../lib/checks.mjs'
 import { Child, endAll } from '../../../lib/children.mjs'
-import { findNode } from '../peers.mjs'
+import { Running, inNamespace, runStarling } from '../../../lib/starling.mjs'
+import { poll } from '../../../lib/waiting.mjs'
 
 const here = dirname(fileURLToPath(import.meta.url))
-const launcher = join(here, '..', '..', '..', '..', 'starling')
 const ADDRESS = { relay: '11.0.0.1', far: '11.0.0.2' }
 const KINDS = ['starling', 'js']
 const SOON_MS = 60_000
-const inside = (place, command, args) => ['ip', ['netns', 'exec', place, command, ...args]]
-const sleep = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds))
+/** The scenarios of quick mode: each implementation is the relay for the other. */
+const QUICK = ['starling at home → js relay → starling at home: a direct', 'js at home → starling relay → js at home']
 
 let nextId = 1
 
 /** A js-libp2p host somewhere. */
 class Js extends Child {
   constructor (place, options) {
-    super(`js in ${place}`, ...inside(place, findNode(), [join(here, 'js-peer.mjs'), JSON.stringify(options)]))
+    super(`js in ${place}`, ...inNamespace(place, process.execPath, [join(here, 'js-peer.mjs'), JSON.stringify(options)]))
   }
 
   async call (command, more = {}) {
@@ -29,32 +28,6 @@ class Js extends Child {
     if (failed !== undefined) throw new Error(`${this.name}: ${command}: ${failed}`)
     return result
   }
-}
-
-/** A command of Starling that runs until it is ended. */
-class Running extends Child {
-  constructor (place, ...args) {
-    super(`starling ${args[0]} in ${place}`, ...inside(place, launcher, [...args, '--json']))
-  }
-
-  async quit () {
-    return this.exit ?? this.terminate()
-  }
-}
-
-/** A command of Starling that ends: its exit code, and what it wrote. */
-function starling (place, args, input = '') {
-  return new Promise((resolve, reject) => {
-    const child = spawn(...inside(place, launcher, args))
-    const out = []
-    let err = ''
-    child.stdout.on('data', piece => out.push(piece))
-    child.stderr.on('data', text => { err += text })
-    child.stdin.on('error', () => {})
-    child.stdin.end(input)
-    child.on('error', reject)
-    child.on('close', code => resolve({ code, err, out: Buffer.concat(out) }))
-  })
 }
 
 /** @param home the kind of host that will have a place there */
@@ -74,11 +47,8 @@ async function atHome (place, kind, by) {
   if (kind === 'js') {
     const host = new Js(place, { listen: ['/ip4/0.0.0.0/tcp/4001', `${by}/p2p-circuit`] })
     const { peerId } = await host.heard('ready')
-    for (let left = 100; left > 0; left--) {
-      if ((await host.call('addresses')).addrs.some(addr => addr.includes('/p2p-circuit'))) return { host, peerId }
-      await sleep(100)
-    }
-    throw new Error('no place at the relay within 10 s')
+    await poll(() => host.call('addresses'), ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')), SOON_MS)
+    return { host, peerId }
   }
   const host = new Running(place, 'host', '--bootstrap', by, '--echo')
   const { peerId } = await host.heard('listening')
@@ -96,12 +66,14 @@ async function echoed (place, kind, by, peerId, bytes, toJs = false) {
     require(received === bytes, `${received} of ${bytes} bytes came back`)
     return caller
   }
-  const { code, out, err } = await starling(place, ['call', peerId, '/echo/1.0.0', '--bootstrap', by], Buffer.alloc(bytes, 7))
+  const { code, out, err } = await runStarling(
+    ['call', peerId, '/echo/1.0.0', '--bootstrap', by], { namespace: place, input: Buffer.alloc(bytes, 7) })
   require(code === 0 && out.length === bytes, `exit code ${code}, ${out.length} of ${bytes} bytes: ${err.slice(-500)}`)
   return null
 }
 
 async function scenario (name, body) {
+  if (quick && !QUICK.some(start => name.startsWith(start))) return
   try {
     await check(name, body)
   } finally {
@@ -127,7 +99,7 @@ for (const middle of KINDS) {
   await scenario(`starling at home → ${middle} relay → starling at home: a direct connection through both NATs`, async () => {
     const by = await relay(middle)
     const { peerId } = await atHome('one', 'starling', by)
-    const { out, err } = await starling('two', ['ping', peerId, '--bootstrap', by, '-n', '8', '--interval', '500ms', '--json'])
+    const { out, err } = await runStarling(['ping', peerId, '--bootstrap', by, '-n', '8', '--interval', '500ms', '--json'], { namespace: 'two' })
     const summary = JSON.parse(out.toString().trim().split('\n').at(-1) || '{}')
     require(summary.path === 'direct' && ['tcp-open', 'punched'].includes(summary.method), `${JSON.stringify(summary)} ${err}`)
     return `relayed after ${Math.round(summary.relayedMs)} ms, directly after ${Math.round(summary.directMs)} ms`
@@ -138,12 +110,7 @@ await scenario('js with a public address → starling relay → starling at home
   const by = await relay('starling')
   const { peerId } = await atHome('one', 'starling', by)
   const caller = await echoed('far', 'js', by, peerId, 50_000)
-  for (let left = 100; left > 0; left--) {
-    const { ways } = await caller.call('ways', { peer: peerId })
-    if (ways.some(({ address }) => !address.includes('/p2p-circuit'))) return
-    await sleep(100)
-  }
-  throw new Error(`only ${JSON.stringify(await caller.call('ways', { peer: peerId }))}`)
+  await poll(() => caller.call('ways', { peer: peerId }), ({ ways }) => ways.some(({ address }) => !address.includes('/p2p-circuit')))
 })
 
 await scenario('starling with a public address → js relay → js at home: dialed back directly', async () => {
@@ -151,7 +118,7 @@ await scenario('starling with a public address → js relay → js at home: dial
   const { host, peerId } = await atHome('one', 'js', by)
   const caller = new Running('far', 'host', '--listen', `/ip4/${ADDRESS.far}/tcp/4001`, '--bootstrap', by, '--echo')
   const { peerId: own } = await caller.heard('listening')
-  const { out, err } = await starling('far', ['ping', peerId, '--bootstrap', by, '-n', '8', '--interval', '500ms', '--json'])
+  const { out, err } = await runStarling(['ping', peerId, '--bootstrap', by, '-n', '8', '--interval', '500ms', '--json'], { namespace: 'far' })
   const summary = JSON.parse(out.toString().trim().split('\n').at(-1) || '{}')
   require(summary.path === 'direct' && summary.method === 'dialed', `${JSON.stringify(summary)} ${err} ${own} ${host.errors.length}`)
 })

@@ -3,7 +3,8 @@
 import os from 'node:os'
 import { parseArgs } from 'node:util'
 import { endAll } from '../../../lib/children.mjs'
-import { js, starling, until } from './hosts.mjs'
+import { poll } from '../../../lib/waiting.mjs'
+import { js, starling } from './hosts.mjs'
 
 const { values: args } = parseArgs({
   options: { rounds: { type: 'string', default: '5' }, messages: { type: 'string', default: '200' }, warmup: { type: 'string', default: '5' } }
@@ -20,7 +21,7 @@ for (const { process } of sides) {
   for (let from = 0; from < HOSTS; from++) {
     for (let to = from + 1; to < HOSTS; to++) await process.call('dial', { host: from, addr: all[to].addr })
   }
-  await until(() => process.call('counts'), ({ peers }) => peers.every(count => count === HOSTS - 1))
+  await poll(() => process.call('counts'), ({ peers }) => peers.every(count => count === HOSTS - 1))
 }
 
 /** Every host publishes; the messages that were delivered for each second of CPU. */
@@ -32,7 +33,7 @@ async function round (side) {
       await side.process.call('publish', { host, count: AT_ONCE, bytes: BYTES }, 120_000)
     }
     side.sent += AT_ONCE * (HOSTS - 1)
-    after = await until(() => side.process.call('counts'), ({ heard }) => heard.every(count => count >= side.sent), 120_000)
+    after = await poll(() => side.process.call('counts'), ({ heard }) => heard.every(count => count >= side.sent), 120_000)
   }
   const heard = now => now.heard.reduce((sum, count) => sum + count, 0)
   return (heard(after) - heard(before)) / (after.cpuSeconds - before.cpuSeconds)

@@ -1,7 +1,8 @@
 // Ten hosts of js-libp2p and ten of Starling in one topic, each connected with eight others of both kinds.
 import { check, finish, require } from '../../../lib/checks.mjs'
 import { endAll } from '../../../lib/children.mjs'
-import { js, starling, until } from './hosts.mjs'
+import { poll } from '../../../lib/waiting.mjs'
+import { js, starling } from './hosts.mjs'
 
 const EACH = 10
 /** js-libp2p thinks ill of more than ten peers with one address. */
@@ -23,7 +24,7 @@ await check('10 + 10 hosts in one topic, each with neighbours of both kinds', as
   for (const [i, { side, host }] of ring.entries()) {
     for (const step of DIALS) await side.call('dial', { host, addr: ring[(i + step) % ring.length].addr })
   }
-  await until(counts, ({ theirs, ours }) => [...theirs.peers, ...ours.peers].every(peers => peers >= 2 * DIALS.length))
+  await poll(counts, ({ theirs, ours }) => [...theirs.peers, ...ours.peers].every(peers => peers >= 2 * DIALS.length))
 })
 
 let sent = 0
@@ -33,10 +34,10 @@ for (const [name, bytes] of [['short', 100], ['long', 20_000]]) {
       await publish(member, 5, bytes)
       // js-libp2p takes its own slowness for its neighbours' where more is under way.
       const all = (ring.length * sent + 5 * (i + 1)) * (ring.length - 1)
-      await until(counts, now => heard(now).reduce((sum, count) => sum + count, 0) >= all)
+      await poll(counts, now => heard(now).reduce((sum, count) => sum + count, 0) >= all)
     }
     sent += 5
-    const all = await until(counts, now => heard(now).every(count => count >= sent * (ring.length - 1)))
+    const all = await poll(counts, now => heard(now).every(count => count >= sent * (ring.length - 1)))
     require(heard(all).every(count => count === sent * (ring.length - 1)), `not once: ${heard(all)}`)
   })
 }
@@ -49,7 +50,7 @@ for (const [name, at] of [['js', 0], ['starling', 1]]) {
     // Neither is a neighbour.
     await publish(ring[(at + 10) % ring.length], 5, 100)
     await publish(ring[(at + 9) % ring.length], 5, 100)
-    await until(() => side.call('counts'), ({ heard }) => heard[host] === before + 10)
+    await poll(() => side.call('counts'), ({ heard }) => heard[host] === before + 10)
   })
 }
 
@@ -62,7 +63,7 @@ for (const [kind, first, seen] of [['starling', 1, 'iwant'], ['js', 0, 'iwantSen
       await side.call('rejoin', { host })
       const before = (await side.call('counts')).heard[host]
       await publish(ring[(at + 9) % ring.length], 5, 100)
-      await until(() => side.call('counts'), ({ heard }) => heard[host] === before + 5)
+      await poll(() => side.call('counts'), ({ heard }) => heard[host] === before + 5)
     }
   })
 }

@@ -11,13 +11,6 @@ export const VERSIONS = {
   '0.5.4': { alias: 'socket-older', folder: 'stream-relay' }
 }
 
-export function installed () {
-  return Object.entries(VERSIONS).every(([version, { alias }]) => {
-    const manifest = join(here, 'node_modules', alias, 'package.json')
-    return existsSync(manifest) && JSON.parse(readFileSync(manifest)).version === version
-  }) && existsSync(join(here, 'node_modules', 'libsodium-wrappers'))
-}
-
 const same = (one, other) => existsSync(other) && readdirSync(one).every(name => {
   const copy = join(other, name)
   return existsSync(copy) && readFileSync(join(one, name)).equals(readFileSync(copy))

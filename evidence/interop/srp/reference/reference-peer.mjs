@@ -65,19 +65,8 @@ const settings = {
   peers: (options.seeds ?? []).map(seed => new RemotePeer({ ...seed, indexed: true }))
 }
 if (options.port) settings.port = options.port
-else if (options.indexed) settings.port = await freePort() // a seed announces its port, so it must know it
+else if (options.indexed) throw new Error('a seed announces its port, so it needs the option "port"')
 if (options.limitExempt) settings.limitExempt = true
-
-function freePort () {
-  return new Promise((resolve, reject) => {
-    const socket = dgram.createSocket('udp4')
-    socket.on('error', reject)
-    socket.bind(0, '127.0.0.1', () => {
-      const { port } = socket.address()
-      socket.close(() => resolve(port))
-    })
-  })
-}
 
 const { api } = version === '0.5.4' ? { api: await olderApi() } : await import(code + 'api.js')
 

@@ -7,9 +7,11 @@ import { VERSIONS, prepare } from './prepare.mjs'
 const script = fileURLToPath(new URL('reference-peer.mjs', import.meta.url))
 const start = (name, options) => new Child(name, process.execPath, [script, JSON.stringify(options)])
 
+let nextSeedPort = 9001 // free in the network namespace that ./selftest creates
+
 async function network (version) {
   prepare(version)
-  const seeds = [1, 2].map(i => start(`${version} seed ${i}`, { version, indexed: true }))
+  const seeds = [1, 2].map(i => start(`${version} seed ${i}`, { version, indexed: true, port: nextSeedPort++ }))
   const ready = await Promise.all(seeds.map(seed => seed.heard('ready')))
   const known = ready.map(({ peerId, port }) => ({ peerId, address: '127.0.0.1', port }))
   const join = name => start(`${version} ${name}`, { version, cluster: 'selftest', secret: 's', seeds: known, keepalive: 4000 })
