@@ -19,9 +19,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Seeds {
-    /** How many seeds, counted from 1. */
+    /** The number of seeds in the full tier, counted from 1. The fast tier runs fewer; see {@link Tier#seeds}. */
     int value() default 100;
 
-    /** Further seeds, such as those that once failed. */
+    /** Further seeds, such as those that once failed. They run in every tier. */
     long[] also() default {};
 }

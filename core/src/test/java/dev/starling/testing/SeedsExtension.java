@@ -26,16 +26,16 @@ final class SeedsExtension implements TestTemplateInvocationContextProvider {
     public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(ExtensionContext context) {
         Method method = context.getRequiredTestMethod();
         Seeds seeds = method.getAnnotation(Seeds.class);
-        return seeds(seeds, Long.getLong("starling.seed"), Integer.getInteger("starling.seeds"))
+        return seeds(seeds, Tier.current(), Long.getLong("starling.seed"), Integer.getInteger("starling.seeds"))
                 .mapToObj(Invocation::new);
     }
 
-    static LongStream seeds(Seeds seeds, Long only, Integer count) {
+    static LongStream seeds(Seeds seeds, Tier tier, Long only, Integer count) {
         if (only != null) {
             return LongStream.of(only);
         }
-        return LongStream.concat(
-                LongStream.of(seeds.also()), LongStream.rangeClosed(1, count != null ? count : seeds.value()));
+        int last = count != null ? count : tier.seedsOf(seeds.value());
+        return LongStream.concat(LongStream.of(seeds.also()), LongStream.rangeClosed(1, last));
     }
 
     private record Invocation(long seed) implements TestTemplateInvocationContext {

@@ -28,7 +28,8 @@ final class SeedsTest {
     static void all_seeds_ran() {
         boolean selected = !SEEN.isEmpty(); // not when another method runs alone
         if (selected && Long.getLong("starling.seed") == null && Integer.getInteger("starling.seeds") == null) {
-            assertThat(SEEN).containsExactly(1L, 2L, 3L, 4L, 5L, 99L);
+            assertThat(SEEN)
+                    .isEqualTo(Tier.current() == Tier.FULL ? Set.of(1L, 2L, 3L, 4L, 5L, 99L) : Set.of(1L, 2L, 99L));
         }
     }
 
@@ -37,9 +38,11 @@ final class SeedsTest {
         Seeds seeds = SeedsTest.class
                 .getDeclaredMethod("each_seed_runs_once", long.class)
                 .getAnnotation(Seeds.class);
-        assertThat(SeedsExtension.seeds(seeds, null, null)).containsExactly(99L, 1L, 2L, 3L, 4L, 5L);
-        assertThat(SeedsExtension.seeds(seeds, 42L, null)).containsExactly(42L);
-        assertThat(SeedsExtension.seeds(seeds, null, 2)).containsExactly(99L, 1L, 2L);
+        assertThat(SeedsExtension.seeds(seeds, Tier.FULL, null, null)).containsExactly(99L, 1L, 2L, 3L, 4L, 5L);
+        assertThat(SeedsExtension.seeds(seeds, Tier.FAST, null, null)).containsExactly(99L, 1L, 2L);
+        assertThat(SeedsExtension.seeds(seeds, Tier.FAST, null, 3)).containsExactly(99L, 1L, 2L, 3L);
+        assertThat(SeedsExtension.seeds(seeds, Tier.FULL, 42L, null)).containsExactly(42L);
+        assertThat(SeedsExtension.seeds(seeds, Tier.FULL, null, 2)).containsExactly(99L, 1L, 2L);
     }
 
     @Test
