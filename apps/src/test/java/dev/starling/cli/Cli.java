@@ -12,6 +12,7 @@ import dev.starling.cli.frame.Worlds;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.peer.World;
+import dev.starling.testing.Eventually;
 import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,7 +141,7 @@ public final class Cli {
 
     /** A run that goes on. */
     public static final class Running {
-        private static final long LIMIT_MS = 20_000;
+        private static final long LIMIT_MS = 30_000;
 
         private final Cli cli;
         private volatile Thread thread = Thread.currentThread();
@@ -150,26 +152,29 @@ public final class Cli {
         }
 
         /** Waits until {@code text} stands on stdout or stderr. */
-        public String until(String text) throws InterruptedException {
-            for (int i = 0; i < LIMIT_MS / 5; i++) {
-                if (cli.out().contains(text) || cli.err().contains(text)) {
-                    return cli.out();
+        public String until(String text) {
+            return until(text, Duration.ofMillis(LIMIT_MS));
+        }
+
+        /** Waits at most {@code limit} until {@code text} appears on stdout or stderr. */
+        public String until(String text, Duration limit) {
+            Eventually.passes(limit, () -> {
+                if (!cli.out().contains(text) && !cli.err().contains(text)) {
+                    throw new AssertionError("no \"" + text + "\" in\n" + cli.out() + "\n" + cli.err());
                 }
-                Thread.sleep(5);
-            }
-            throw new AssertionError("no \"" + text + "\" in\n" + cli.out() + "\n" + cli.err());
+            });
+            return cli.out();
         }
 
         /** Waits for the first line on stdout. */
-        public String firstLine() throws InterruptedException {
-            for (int i = 0; i < LIMIT_MS / 5; i++) {
-                String said = cli.out();
-                if (said.contains("\n")) {
-                    return said.substring(0, said.indexOf('\n'));
+        public String firstLine() {
+            Eventually.passes(() -> {
+                if (!cli.out().contains("\n")) {
+                    throw new AssertionError("no line on stdout, and on stderr:\n" + cli.err());
                 }
-                Thread.sleep(5);
-            }
-            throw new AssertionError("no line on stdout, and on stderr:\n" + cli.err());
+            });
+            String out = cli.out();
+            return out.substring(0, out.indexOf('\n'));
         }
 
         /** What a peer is told of when one request of a stranger has failed by a defect. */

@@ -11,6 +11,7 @@ import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Series;
 import dev.starling.testbed.lab.Simulations;
 import dev.starling.testbed.lab.Sweep;
+import dev.starling.testing.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -20,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs on several members, on loopback: whoever does them, and whoever is killed, the outcomes are those of one JVM. */
 @Timeout(120)
+@Tag("system")
 class ClusterTest {
     private static final Endpoint ANY_PORT = new Endpoint(IpAddress.LOOPBACK, 0);
     private static final String VERSION = "0.1.0 (abc)";
@@ -160,9 +163,7 @@ class ClusterTest {
         Cluster cluster = join(crew, one);
         AtomicInteger runs = new AtomicInteger();
         member(counting(runs), Endpoint.parse(one.address()));
-        for (int i = 0; i < 3000 && cluster.members() < 2; i++) {
-            Thread.sleep(10);
-        }
+        Eventually.holds(() -> cluster.members() >= 2);
         assertThat(cluster.threads()).isEqualTo(4);
         Sweep sweep = sweep("push", "1000");
         assertThat(outcomes(crew.ask(sweep))).isEqualTo(alone(sweep));

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manifest as Kubernetes' own types read it, and as an API server in this process takes it. */
@@ -27,6 +28,7 @@ class IndexedJobTest {
     }
 
     @Test
+    @Tag("system")
     void an_api_server_takes_it_and_gives_it_back() {
         Job job = parsed(new IndexedJob("starling", "registry.example/starling:1", 1000, ARGUMENTS));
         KubernetesMockServer server = new KubernetesMockServer(
@@ -50,6 +52,7 @@ class IndexedJobTest {
     }
 
     @Test
+    @Tag("system")
     void it_has_no_field_that_kubernetes_does_not_know() {
         Job job = parsed(new IndexedJob("starling", "starling:1", 3, ARGUMENTS));
         PodSpec pod = job.getSpec().getTemplate().getSpec();

@@ -10,6 +10,7 @@ import com.dylibso.chicory.wasm.types.MemoryLimits;
 import dev.starling.compute.Outcome.Kind;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -219,6 +220,7 @@ class EngineTest {
     }
 
     @Test
+    @Tag("slow")
     void a_table_never_has_more_entries_than_the_limit() {
         // Grows by 100,000 entries at once, which is one too many: −1; then by 1, again and again.
         byte[] table = bytes(1, 0x70, 0, 1);

@@ -7,13 +7,16 @@ import static dev.starling.compute.Modules.program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.compute.Outcome.Kind;
+import dev.starling.testing.Eventually;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +36,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void whoever_takes_too_long_is_killed_and_the_next_run_has_another_process() {
         Limits second = new Limits(Long.MAX_VALUE, 1 << 20, 100, Duration.ofSeconds(1));
         try (Worker worker = Worker.of(FOR_EVER, second)) {
@@ -42,6 +46,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void what_is_not_compiled_in_time_is_not_waited_for() {
         try (Worker worker = Worker.of(program(0x01), ENDLESS, Duration.ofMillis(1))) {
             assertThat(worker.run(new byte[0]).kind()).isEqualTo(Kind.LATE);
@@ -49,11 +54,19 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void closing_ends_what_runs_and_nothing_begins_afterwards() throws InterruptedException {
         Worker worker = Worker.of(FOR_EVER, ENDLESS);
         AtomicReference<Outcome> outcome = new AtomicReference<>();
+        List<ProcessHandle> before = ProcessHandle.current().children().toList();
         Thread runs = Thread.ofVirtual().start(() -> outcome.set(worker.run(new byte[0])));
-        Thread.sleep(500);
+        Eventually.holds(
+                Duration.ofSeconds(90),
+                () -> ProcessHandle.current()
+                        .children()
+                        .filter(child -> !before.contains(child))
+                        .flatMap(child -> child.info().totalCpuDuration().stream())
+                        .anyMatch(used -> used.toMillis() >= 500));
         worker.close();
         assertThat(runs.join(Duration.ofSeconds(30))).isTrue();
         assertThat(outcome.get().kind()).isEqualTo(Kind.GONE);
@@ -61,6 +74,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void a_process_ends_in_the_middle_of_a_run_when_whoever_began_it_is_gone()
             throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
@@ -90,6 +104,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void a_program_gets_all_the_memory_that_it_may_have_and_no_more() {
         // Grows by 1 page until it is refused, and ends.
         byte[] greedy = program(0x03, 0x40, 0x41, 1, 0x40, 0, 0x41, 0, 0x4e, 0x0d, 0, 0x0b);
@@ -103,6 +118,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void a_process_without_enough_memory_gives_no_answer_and_the_next_run_has_another() {
         try (Worker worker = Worker.of(program(0x01), ENDLESS)) {
             Outcome none = worker.run(new byte[200 << 20]);
@@ -122,6 +138,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("slow")
     void as_many_functions_as_the_gate_lets_through_end_in_time_whatever_becomes_of_them() {
         byte[] variables = joined(bytes(1), Modules.number(1000), bytes(0x7e, 0x0b));
         for (byte[] body : new byte[][] {bytes(0, 0x0b), variables}) {
@@ -132,6 +149,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void a_function_that_java_cannot_have_is_interpreted_and_takes_its_fuel() {
         byte[] nothing = new byte[200_000];
         // i32.const 0, drop
@@ -148,6 +166,7 @@ class WorkerTest {
     }
 
     @Test
+    @Tag("system")
     void a_program_whose_data_lies_outside_its_memory_is_refused() {
         byte[] outside = new Modules()
                 .main(bytes(0))

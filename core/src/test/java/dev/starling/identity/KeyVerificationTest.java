@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.starling.core.Bytes;
+import dev.starling.testing.Tier;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -169,9 +170,9 @@ class KeyVerificationTest {
         assertThat(key.verify(MESSAGE, signature)).isTrue();
         assertThat(key.verify(new byte[0], signature)).isFalse();
         for (int i = 0; i < signature.length; i++) {
-            for (int bit = 0; bit < 8; bit++) {
+            for (int bit = 0; bit < Tier.count(1, 8); bit++) {
                 byte[] altered = signature.clone();
-                altered[i] ^= (byte) (1 << bit);
+                altered[i] ^= (byte) (1 << ((i + bit) % 8));
                 assertThat(key.verify(MESSAGE, altered)).as("byte %d", i).isFalse();
             }
             assertThat(key.verify(MESSAGE, Arrays.copyOf(signature, i))).isFalse();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Env;
+import dev.starling.testing.Tier;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,7 @@ final class TokenBucketTest {
     /** The bound in every window, not only in the long run; and the whole rate is given out. */
     @Test
     void no_window_sees_more_than_burst_and_rate() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Tier.seeds(50); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             long tokens = 1 + random.nextInt(5000);
             long periodNs = 1 + random.nextInt(2_000_000_000);

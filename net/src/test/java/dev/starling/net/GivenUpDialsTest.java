@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerStatus;
+import dev.starling.testing.Eventually;
 import dev.starling.testing.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dials that their caller gives up at any moment, the moment of success among them; evidence/system/endurance does it by the thousands. */
 @Timeout(120)
+@Tag("system")
 class GivenUpDialsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int DIALS = 400;
@@ -53,10 +54,12 @@ class GivenUpDialsTest {
             awaitNothing(server, client);
             assertThat(client.connections()).isEmpty();
             assertThat(server.connections()).isEmpty();
-            Map<String, Integer> after = held(server, client);
-            assertThat(after).containsKey("client.streamHost.swarm.leaving");
-            after.entrySet().removeIf(entry -> entry.getValue() <= before.getOrDefault(entry.getKey(), 0));
-            assertThat(after).isEmpty();
+            Eventually.passes(() -> {
+                Map<String, Integer> after = held(server, client);
+                assertThat(after).containsKey("client.streamHost.swarm.leaving");
+                after.entrySet().removeIf(entry -> entry.getValue() <= before.getOrDefault(entry.getKey(), 0));
+                assertThat(after).isEmpty();
+            });
         }
     }
 
@@ -81,18 +84,14 @@ class GivenUpDialsTest {
      * As long as a QUIC connection can outlive its other end: the word that it closes is one packet, which may be lost, and
      * then half a minute without an answer ends it, counted from the last question.
      */
-    private static void awaitNothing(Peer... peers) throws InterruptedException {
-        for (int i = 0; i < 500; i++) {
-            long open = 0;
+    private static void awaitNothing(Peer... peers) {
+        Eventually.passes(Duration.ofSeconds(75), () -> {
             for (Peer peer : peers) {
-                PeerStatus status = peer.status();
-                open += peer.connections().size() + status.counters().getOrDefault("net.links-open", 0L);
+                assertThat(peer.connections()).isEmpty();
+                assertThat(peer.status().counters().getOrDefault("net.links-open", 0L))
+                        .isZero();
             }
-            if (open == 0) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        });
     }
 
     private static Map<String, Integer> held(Peer server, Peer client) {

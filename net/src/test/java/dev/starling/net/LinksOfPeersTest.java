@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a peer's byte streams come to be, and when they end. */
+@Tag("system")
 class LinksOfPeersTest {
     @Test
     void a_driver_makes_its_links_once_and_closes_them() throws InterruptedException {

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void what_was_published_and_stored_is_there_in_the_next_life() {
         Path path = temp.resolve("alice");
         List<String> warnings = new ArrayList<>();
@@ -93,6 +95,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void a_port_in_use_is_refused_and_leaves_the_world_usable() {
         Peer first = world.peer(options -> {});
         assertThatExceptionOfType(PeerException.class)
@@ -103,6 +106,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void closing_the_world_closes_its_peers_and_ends_their_threads() {
         List<Peer> peers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -129,6 +133,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void a_handler_may_wait_for_a_result_that_another_completes() throws InterruptedException {
         BlockingQueue<Optional<String>> got = new LinkedBlockingQueue<>();
         Pending<String> pending = world.pending();
@@ -141,6 +146,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void closing_the_world_ends_a_handler_that_waits_again_and_again() throws InterruptedException {
         BlockingQueue<Thread> begun = new LinkedBlockingQueue<>();
         Pending<Boolean> never = world.pending();
@@ -158,6 +164,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void closing_the_world_ends_sleepers_and_waiters() throws InterruptedException {
         BlockingQueue<String> ended = new LinkedBlockingQueue<>();
         Thread sleeper = Thread.ofPlatform().start(() -> {
@@ -175,6 +182,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void who_waits_for_a_peer_that_is_closed_hears_that_it_is() throws InterruptedException {
         // Without bootstrap peers it is never ready.
         Peer peer = world.peer(options -> {});
@@ -193,6 +201,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void identities_differ_and_time_passes() {
         assertThat(world.newIdentity()).isNotEqualTo(world.newIdentity());
         Duration before = world.elapsed();
@@ -202,6 +211,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void a_main_may_wait_until_its_world_is_closed() throws InterruptedException {
         RealWorld world = RealWorld.open();
         Thread main = Thread.ofPlatform().start(world::awaitClose);
@@ -213,6 +223,7 @@ class RealWorldTest {
     }
 
     @Test
+    @Tag("system")
     void every_wait_says_that_it_was_interrupted_and_leaves_the_thread_so() {
         try (RealWorld world = RealWorld.open()) {
             Peer peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));

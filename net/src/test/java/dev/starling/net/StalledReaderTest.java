@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A gigabyte for one who does not read it: the writer waits, both ends hold little, and the connection's other streams go on. */
 @Timeout(120)
+@Tag("slow")
 class StalledReaderTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final long GIGABYTE = 1L << 30;

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ class StreamsOnlyTest {
     }
 
     @Test
+    @Tag("system")
     void the_next_life_reaches_whom_this_one_has_met_and_a_damaged_book_is_put_aside() throws Exception {
         try (RealWorld world = RealWorld.open()) {
             Peer other = greeter(world);

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class MetainfoLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"le", "de", "0:", "i7e"})
+    @Tag("slow")
     void millions_of_empty_values_are_refused_for_a_few_bytes_each(String value) {
         int count = 2_900_000;
         byte[] files = ("l" + value.repeat(count) + "e").getBytes(StandardCharsets.US_ASCII);

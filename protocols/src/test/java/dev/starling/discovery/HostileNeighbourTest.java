@@ -9,6 +9,7 @@ import dev.starling.discovery.Segment.Host;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What neighbours, and those who pretend to be some, cannot achieve. */
@@ -162,6 +163,7 @@ final class HostileNeighbourTest {
     }
 
     @Test
+    @Tag("slow")
     void many_neighbours_cannot_fill_it_beyond_its_limit() {
         for (int i = 0; i < 3000; i++) {
             hears(2 + i % 200, "sybil" + i, dnsaddr("/ip4/192.168.1.9/tcp/1", Segment.somebody(5000 + i)));

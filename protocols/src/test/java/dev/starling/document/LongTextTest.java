@@ -2,6 +2,7 @@ package dev.starling.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -32,7 +33,7 @@ class LongTextTest {
     void a_text_is_what_its_edits_say() {
         connect();
         StringBuilder plain = new StringBuilder();
-        for (int i = 0; i < 30_000; i++) {
+        for (int i = 0; i < Tier.count(6_000, 30_000); i++) {
             SharedText text = whoseTurn(i).text("t");
             int at = random.nextInt(plain.length() + 1);
             if (random.nextInt(4) == 0) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipNet.Node;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who gets what is published. */
@@ -126,6 +127,7 @@ class GossipDeliveryTest {
     }
 
     @Test
+    @Tag("slow")
     void with_half_of_the_hosts_silent_the_others_get_99_of_100_messages() {
         List<Node> all = net.joined(200, GossipConfig.DEFAULT);
         net.linkByChance(all, 10);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members of a small network, who look for peers, content and values. */
@@ -110,6 +111,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void providers_stay_known_while_those_who_knew_of_them_go() {
         town.run(60);
         Town.Citizen provider = town.citizen(1);
@@ -130,6 +132,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_no_longer_provided_is_forgotten_after_two_days() {
         town.run(60);
         Town.Citizen provider = town.citizen(1);
@@ -243,6 +246,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void what_was_left_with_a_member_is_there_in_its_next_life_for_as_long_as_it_would_have_been() {
         town.run(60);
         Town.Citizen provider = town.citizen(1);

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members who answer, but not with the truth. */
+@Tag("slow")
 final class LyingMembersTest {
     private static final Bytes KEY = Bytes.utf8("content");
 

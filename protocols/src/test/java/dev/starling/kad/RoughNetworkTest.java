@@ -11,6 +11,7 @@ import dev.starling.kad.wire.KadPeer;
 import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members on slow lines, who move, refuse, or are cut off at the wrong moment. */
@@ -30,6 +31,7 @@ final class RoughNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void on_a_line_where_every_answer_takes_four_seconds_the_closest_are_found() {
         Town large = new Town(2, KadConfig.DEFAULT).settle(60).run(60);
         List<KadPeer> closest = done(large.citizen(0), new KadWish.Closest(KEY));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How fast two machines are over a long line, in virtual time. */
@@ -42,6 +43,7 @@ final class YamuxTuningTest {
     }
 
     @Test
+    @Tag("slow")
     void at_63_ms_windows_that_grow_carry_at_least_twice_as_much_as_fixed_ones() {
         long fixed = bulk(YamuxConfig.DEFAULT.windows(YamuxConfig.Windows.fixed()), 5).listener.dataBytes;
         MuxPair tuned = bulk(YamuxConfig.DEFAULT, 5);

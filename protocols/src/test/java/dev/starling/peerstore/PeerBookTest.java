@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is known of peers, how long it holds and how much there may be of it. */
@@ -325,6 +326,7 @@ final class PeerBookTest {
     }
 
     @Test
+    @Tag("slow")
     void who_tells_most_pushes_out_only_what_he_himself_has_told() {
         PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(1000, 500));
         List<PeerId> honest = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -230,6 +231,7 @@ class NoiseTransportTest {
     }
 
     @Test
+    @Tag("slow")
     void a_hundred_megabytes_make_no_garbage_but_the_ciphers() {
         Pipe pipe = new Pipe(alice, bob);
         ByteBuffer data = ByteBuffer.wrap(noise(MB).toArray());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.testing.ForgedCertificate;
+import dev.starling.testing.Tier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -176,7 +177,7 @@ class TlsAttackTest {
 
     @Test
     void random_bytes_are_refused() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Tier.seeds(200); seed++) {
             Side alice = TlsSides.alice(YAMUX).begin();
             Side bob = TlsSides.bob(YAMUX).begin();
             for (Side side : List.of(alice, bob)) {

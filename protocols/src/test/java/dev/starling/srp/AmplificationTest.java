@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -137,11 +138,13 @@ final class AmplificationTest {
     }
 
     @Test
+    @Tag("slow")
     void repeating_it_for_a_minute_changes_nothing() {
         kinds().forEach((name, kind) -> repeated(name, kind, 60, n -> Endpoint.parse("5.6.7.8:4000")));
     }
 
     @Test
+    @Tag("slow")
     void nor_does_another_port_each_time() {
         kinds().forEach((name, kind) ->
                 repeated(name, kind, 20, n -> new Endpoint(IpAddress.parse("5.6.7.8"), 4000 + n)));
@@ -149,6 +152,7 @@ final class AmplificationTest {
 
     /** Rows 15 and 17: a real address is no licence to point the network at another one. */
     @Test
+    @Tag("slow")
     void nor_does_a_proven_address_for_those_that_it_names() {
         kinds().forEach((name, kind) -> {
             Lan lan = network(5);
@@ -200,6 +204,7 @@ final class AmplificationTest {
 
     /** People who get out of their network by the port of DNS, NTP or QUIC only are peers like any. */
     @Test
+    @Tag("slow")
     void whoever_speaks_from_a_service_port_is_answered_with_at_most_three_times_its_bytes() {
         kinds().forEach((name, kind) -> repeated(name, kind, 10, n -> Endpoint.parse("5.6.7.8:443")));
         Lan lan = network(3);

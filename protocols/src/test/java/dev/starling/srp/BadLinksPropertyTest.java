@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 final class BadLinksPropertyTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final int SEEDS = 24;
+    private static final int SEEDS = Tier.seeds(24);
     private static final int MEMBERS = 8;
     private static final int MESSAGES = 6;
     /** From the last message, or from the moment the partition heals. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Everything that grows has a limit: the state of a peer is walked through after junk of all kinds from everywhere. */
@@ -24,6 +25,7 @@ final class BoundedStateTest {
     private static final int JUNK = 100_000;
 
     @Test
+    @Tag("slow")
     void no_table_grows_with_junk_and_honest_peers_keep_their_places() {
         Lan lan = Lan.of(1, 4, SrpConfig.DEFAULT);
         lan.run(8000 * Lan.MS);

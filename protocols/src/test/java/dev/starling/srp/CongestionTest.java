@@ -8,6 +8,7 @@ import dev.starling.core.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A peer sends no faster than the path takes (docs/protocol/srp.md §20). */
@@ -230,6 +231,7 @@ class CongestionTest {
     }
 
     @Test
+    @Tag("slow")
     void messages_that_were_taken_are_not_pushed_out_by_pings() {
         new Line(receiver.main, 1000, 1000);
         for (int token = 0; token < 2500; token++) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +121,7 @@ final class FloodTest {
     }
 
     @Test
+    @Tag("slow")
     void sixteen_megabytes_under_forged_sources_leave_nine_tenths_of_the_honest_packets() {
         SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(800_000));
         Lan lan = network(4, small);
@@ -166,6 +168,7 @@ final class FloodTest {
     }
 
     @Test
+    @Tag("slow")
     void summaries_that_ask_for_everything_again_and_again_are_paced() {
         Lan lan = network(5, SrpConfig.DEFAULT);
         Lan.Node victim = lan.nodes.get(2);
@@ -201,6 +204,7 @@ final class FloodTest {
     }
 
     @Test
+    @Tag("slow")
     void a_replayer_of_three_days_delivers_nothing_twice() {
         Lan lan = network(6, SrpConfig.DEFAULT);
         Lan.Node victim = lan.nodes.get(2);

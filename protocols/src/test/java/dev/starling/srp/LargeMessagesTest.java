@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages of many packets (docs/protocol/srp.md §2, §8): into a long history, into a full cache, and answers to them. */
@@ -30,6 +31,7 @@ class LargeMessagesTest {
 
     /** Each publisher is new, as with {@code starling publish}, and leaves without a word. */
     @Test
+    @Tag("slow")
     void a_message_is_confirmed_in_a_time_that_does_not_grow_with_the_history() {
         SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.Limits.DEFAULT.cacheBytes(2_000_000));
         Lan lan = new Lan(1);

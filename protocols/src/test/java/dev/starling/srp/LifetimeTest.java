@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a message lives in a network where peers come and go (docs/protocol/srp.md §4). */
@@ -37,6 +38,7 @@ class LifetimeTest {
     }
 
     @Test
+    @Tag("slow")
     void without_a_ttl_the_members_keep_a_message_for_nine_to_twelve_hours() {
         Lan lan = Lan.of(2, 3, SrpConfig.DEFAULT);
         lan.run(10 * SECOND);

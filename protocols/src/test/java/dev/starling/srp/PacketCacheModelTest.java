@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.cache.PacketCache;
+import dev.starling.testing.Tier;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -16,7 +17,7 @@ final class PacketCacheModelTest {
 
     @Test
     void every_outcome_and_eviction_is_that_of_the_rules() {
-        for (int seed = 0; seed < 25; seed++) {
+        for (int seed = 0; seed < Tier.seeds(25); seed++) {
             history(seed);
         }
     }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class ScoutsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
     void halves_that_have_lost_each_other_and_have_neighbours_enough_find_together_again(long seed) {
         Lan lan = withoutSeeds(seed, 28);
         cutOff(lan, at -> at.ip().ipv4() % 2 == 0);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An indexed peer is there for a whole network; what it cannot keep, it hands on (docs/protocol/srp.md §7). */
@@ -186,6 +187,7 @@ class SeedsTest {
 
     /** For these seeds 13 newcomers a second are what 1,700 are for usual ones. */
     @Test
+    @Tag("slow")
     void seeds_to_which_a_crowd_comes_make_fewer_introductions_and_leave_nobody_out() {
         Lan lan = new Lan(5);
         List<Lan.Node> seeds = List.of(lan.seedNode(small(1, 128)), lan.seedNode(small(1, 128)));

@@ -9,6 +9,7 @@ import dev.starling.srp.body.JoinText;
 import dev.starling.srp.body.Json;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.testing.Tier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for every packet and for every row of bytes, over many seeds. */
 class WirePropertyTest {
-    private static final int ROUNDS = 300;
+    private static final int ROUNDS = Tier.count(60, 300);
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})

@@ -10,6 +10,7 @@ import dev.starling.swarm.SwarmNet.Swarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many dials go on at once, and what the others wait for. */
@@ -99,6 +100,7 @@ final class DialLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void ten_thousand_cancelled_dials_leave_nothing_behind() {
         for (int i = 0; i < 10_000; i++) {
             String address = "/ip4/" + (1 + i % 100) + ".2." + i / 256 % 256 + "." + i % 256 + "/tcp/1";

@@ -10,6 +10,7 @@ import dev.starling.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Attack notes, 13: half-open and slow handshakes in any number. */
@@ -77,6 +78,7 @@ final class InboundFloodTest {
     }
 
     @Seeds(5)
+    @Tag("slow")
     void the_honest_and_useful_outlive_a_flood_of_identities(RandomGenerator random) {
         Population population = new Population(net, swarm, random);
         population.settle();
@@ -94,6 +96,7 @@ final class InboundFloodTest {
     }
 
     @Seeds(3)
+    @Tag("slow")
     void nor_does_a_flood_from_everywhere_push_out_who_has_been_here_for_long(RandomGenerator random) {
         Population population = new Population(net, swarm, random);
         population.settle();

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Browsers at different peers in one room. */
@@ -244,6 +245,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("slow")
     void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
         BrowserRooms rooms = BrowserRooms.on(open(), options -> options.weightMax(100_000));
         rooms.keep("ours", "");
@@ -271,6 +273,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("slow")
     void twenty_browsers_at_five_peers_edit_at_once_and_end_equal() {
         SplittableRandom random = new SplittableRandom(3);
         List<Peer> peers = new ArrayList<>(List.of(open()));
@@ -307,6 +310,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("slow")
     void rooms_of_strangers_take_only_so_much_of_a_store_also_in_its_next_life_and_the_own_is_kept_all_the_same() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
@@ -325,6 +329,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_room_that_nobody_has_opened_for_a_month_makes_way_in_the_store_unless_it_is_the_peers_own() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
@@ -345,6 +350,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("slow")
     void what_a_store_had_of_rooms_counts_as_memory_while_they_are_open() {
         MemoryStore store = new MemoryStore();
         Peer peer = world.peer(options -> options.srp(false).store(store));

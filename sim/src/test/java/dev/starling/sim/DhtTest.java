@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts in the public Kademlia network, over simulated connections. */
@@ -158,6 +159,7 @@ final class DhtTest {
     }
 
     @Test
+    @Tag("slow")
     void a_host_that_comes_back_knows_the_network_without_a_peer_to_begin_with() {
         network(12);
         MemoryStore store = new MemoryStore();
@@ -211,6 +213,7 @@ final class DhtTest {
     }
 
     @Test
+    @Tag("slow")
     void a_name_holds_for_as_long_as_its_peer_is_open() {
         Dht keeper = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
         Peer site = joining();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents that peers have open together. */
@@ -241,6 +242,7 @@ class DocumentsTest {
     }
 
     @Test
+    @Tag("slow")
     void twenty_who_write_at_once_end_with_the_same() {
         SplittableRandom random = new SplittableRandom(9);
         List<Peer> peers = new ArrayList<>(List.of(open()));
@@ -317,6 +319,7 @@ class DocumentsTest {
 
     /** Each answer has all deletions, which here are too many for a direct one. */
     @Test
+    @Tag("slow")
     void what_all_members_of_a_group_get_as_answers_does_not_grow_with_their_number() {
         Document worn = new Document(1);
         worn.text("t").insert(0, "xy".repeat(2_000));

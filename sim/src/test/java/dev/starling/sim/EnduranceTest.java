@@ -12,6 +12,7 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
 import dev.starling.swarm.SwarmConfig;
 import dev.starling.testing.Held;
+import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +20,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections made, used and closed, and dials given up, many times: every collection of both peers is as it was. */
 class EnduranceTest {
     private static final int[] LAGS_MS = {60, 1, 5000};
-    private static final int SEEDS = Integer.getInteger("seeds", 20);
+    private static final int SEEDS = Integer.getInteger("seeds", Tier.seeds(20));
     private static final Duration SOON = Duration.ofSeconds(20);
 
     /** As by default but for the rate of one address, from which all come here. */
@@ -132,6 +134,7 @@ class EnduranceTest {
     }
 
     @Test
+    @Tag("slow")
     void four_hundred_connections_and_two_hundred_dials_given_up_leave_no_entry_anywhere() {
         try (Ground ground = new Ground()) {
             ground.use(20);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -156,6 +157,7 @@ class GroupsTest {
 
     /** Two members without a common seed, and sixty peers of another application between them. */
     @Test
+    @Tag("slow")
     void members_of_a_small_group_find_each_other_in_a_large_network() {
         for (int i = 2; i < 8; i++) {
             int port = 9001 + i;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Blocking code in virtual time: one at a time, in an order that is the simulation's. */
@@ -200,6 +201,7 @@ class HandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void a_hundred_thousand_handlers_take_their_turns() {
         int[] turns = {0};
         for (int i = 0; i < 100_000; i++) {

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
+import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,7 @@ class HolePunchingMatrixTest {
                 continue;
             }
             boolean expected = !(one.hard() && portFiltering(other)) && !(other.hard() && portFiltering(one));
-            for (int seed = 0; seed < 3; seed++) {
+            for (int seed = 0; seed < Tier.count(1, 3); seed++) {
                 assertThat(punch(seed, one, other))
                         .as(one + " to " + other + ", seed " + seed)
                         .isEqualTo(expected);

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.link.LinkDriver;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class LinkConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void a_window_that_tunes_itself_carries_twice_as_much_as_a_fixed_one_over_63_ms() {
         double fixed = throughput(YamuxConfig.DEFAULT.windows(YamuxConfig.Windows.fixed()));
         double tuned = throughput(YamuxConfig.DEFAULT);

@@ -8,6 +8,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peers of one home find each other by multicast DNS, and nobody else does. */
@@ -43,6 +44,7 @@ class LocalPeersTest {
     }
 
     @Test
+    @Tag("slow")
     void all_peers_of_a_large_network_are_dialed_one_after_the_other() {
         world.nextNat(NatKind.PRC);
         Peer one = world.peer(options -> found(options).mdnsDials(true));

@@ -11,10 +11,12 @@ import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +74,7 @@ class LostWaysTest {
     /** Four loops are between a question and its answer: together they stay below the ten seconds after which the muxer gives up. */
     @ParameterizedTest
     @CsvSource({"0, 0.02", "1000, 0", "2000, 0", "2000, 0.01"})
+    @Tag("slow")
     void whoever_is_late_keeps_his_streams(int lagMs, double loss) {
         long doubts = 0;
         for (int seed = 1; seed <= 3; seed++) {
@@ -117,7 +120,7 @@ class LostWaysTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void an_idle_host_is_called_again_soon_after_its_routers_restart(boolean elsewhere) {
-        for (int seed = 1; seed <= 5; seed++) {
+        for (int seed = 1; seed <= Tier.seeds(5); seed++) {
             try (Homes homes = new Homes(seed, Duration.ZERO, 0)) {
                 homes.world.run(Duration.ofSeconds(seed));
                 homes.world.simulator().rebootNat(homes.world.node(homes.other), elsewhere);

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -129,6 +130,7 @@ class NatCheckTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void with_two_datagrams_of_a_hundred_lost_98_of_100_checks_are_right(NatKind kind) {
         int right = 0;
         for (int seed = 1; seed <= RUNS; seed++) {

@@ -7,6 +7,7 @@ import dev.starling.peer.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a network that has been up for a while everybody has enough connections; a newcomer finds some all the same. */
@@ -29,6 +30,7 @@ class NewcomersTest {
 
     /** Before they said that they had few, they had none for half a minute, and one or two after two minutes. */
     @Test
+    @Tag("slow")
     void newcomers_have_connections_within_seconds() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1).nat(NatProfile.hardShare(0.2))) {
             for (int i = 0; i < 2; i++) {
@@ -82,6 +84,7 @@ class NewcomersTest {
 
     /** With their seed as the only connection some had to wait 5 to 11 s, until caches were compared. */
     @Test
+    @Tag("slow")
     void members_whom_only_their_seed_reaches_hear_it_from_there() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));

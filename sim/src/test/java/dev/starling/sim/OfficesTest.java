@@ -8,6 +8,7 @@ import dev.starling.peer.PeerOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class OfficesTest {
 
     @ParameterizedTest
     @CsvSource({"30,PRCH", "30,SYM", "30,PRC_SYM", "100,PRC"})
+    @Tag("slow")
     void everybody_behind_one_router_hears_everything(int peers, NatKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             world.natFor(peer -> kind).peersPerHome(peers);
@@ -68,6 +70,7 @@ class OfficesTest {
 
     @ParameterizedTest
     @CsvSource({"30,SYM", "100,OPEN"})
+    @Tag("slow")
     void everybody_in_one_slash_24_hears_everything(int peers, NatKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(2)) {
             world.homesPerNetwork(peers + 2).natFor(peer -> kind);

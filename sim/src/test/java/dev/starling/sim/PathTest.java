@@ -3,9 +3,11 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.path.PathEvent;
+import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +31,7 @@ class PathTest {
         "SYMSEQ, SYMSEQ, 37, 300, 200",
         "SYMBLK, SYMBLK, 33, 3000, 6300"
     })
+    @Tag("slow")
     void a_way_is_found(NatKind one, NatKind other, int least, long withinMs, int datagrams) {
         List<Duration> took = new ArrayList<>();
         for (int seed = 0; seed < RUNS; seed++) {
@@ -56,7 +59,7 @@ class PathTest {
     @ParameterizedTest
     @CsvSource({"PRC, SYM", "SYM, PRC", "SYMSEQ, SYMSEQ", "PRC, SYMBLK"})
     void both_ends_of_a_way_are_the_two_ports_that_are_handed_on(NatKind one, NatKind other) {
-        for (int seed = 0; seed < RUNS / 2; seed++) {
+        for (int seed = 0; seed < Tier.seeds(RUNS / 2); seed++) {
             PathPair pair = new PathPair(seed, one, other, 0).run(true);
             assertThat(pair.passes()).as("seed %d", seed).isEqualTo(pair.found());
         }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed is one run, in this JVM and in any other; another seed is another. */
@@ -135,6 +136,7 @@ class SameSeedSameTraceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_seed_gives_one_trace_in_jvms_with_different_compilers_collectors_and_carriers()
             throws IOException, InterruptedException {
         String here = run(5) + " " + runPeers(5) + " " + LinkTraceTest.run(5);

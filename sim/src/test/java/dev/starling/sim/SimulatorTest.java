@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a machine is driven: inputs, outputs in order, one pulled deadline, virtual time. */
@@ -181,6 +182,7 @@ class SimulatorTest {
     }
 
     @Test
+    @Tag("slow")
     void a_hundred_thousand_nodes_fit_a_small_heap_and_answer_each_other() {
         int count = 100_000;
         Endpoint[] at = new Endpoint[count];

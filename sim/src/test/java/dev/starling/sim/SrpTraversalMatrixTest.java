@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
+import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * seeds join the same group, and a seed introduces them. Times count from the start of the later one, its NAT detection included.
  */
 class SrpTraversalMatrixTest {
-    private static final int SEEDS = 5;
+    private static final int SEEDS = Tier.count(1, 5);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration STEP = Duration.ofMillis(20);
     private static final List<NatKind> TYPES = List.of(NatKind.FULL, NatKind.ARC, NatKind.PRC, NatKind.SYM);

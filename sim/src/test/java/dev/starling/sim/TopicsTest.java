@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics of gossipsub among whole peers. */
@@ -126,6 +127,7 @@ class TopicsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_slow_reader_loses_messages_and_is_told_how_many() {
         Peer one = open();
         Peer two = open(one);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens at a code while people hesitate, mistype or leave. */
@@ -98,6 +99,7 @@ class TransferMeetingsTest {
     }
 
     @Test
+    @Tag("slow")
     void who_was_overtaken_is_told_so() {
         try (Sending sending = send();
                 Getting slow = get(sending.code())) {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ class TransfersBehindRoutersTest {
     }
 
     @Test
+    @Tag("slow")
     void receivers_do_not_burden_the_relay_with_what_the_sender_can_give() {
         seed(false);
         pass(NatKind.OPEN, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM);
@@ -118,6 +120,7 @@ class TransfersBehindRoutersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 20, 40, 60, 80, 120})
+    @Tag("slow")
     void a_sender_who_finds_two_of_his_receivers_at_the_code_comes_again(long laterMs) {
         seed(false);
         Code code = new Code("1-our-secret");

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -127,6 +128,7 @@ class TransfersTest {
     /** The first is slow, and comes when the second has gone. */
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
+    @Tag("slow")
     void one_peer_may_take_a_thing_and_refuse_it_at_once(long apartMs) {
         Film film = new Film();
         Disk disk = new Disk();
@@ -457,6 +459,7 @@ class TransfersTest {
     /** Behind routers they try in vain; without a port they do not even try. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void receivers_who_cannot_reach_each_other_do_not_wait_for_each_piece(boolean listening) {
         world.latency(Duration.ofMillis(2), Duration.ofMillis(3)).bandwidth(60_000_000, 1 << 20);
         Film film = new Film(32 << 20);

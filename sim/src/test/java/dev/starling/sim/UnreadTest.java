@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +121,7 @@ class UnreadTest {
     }
 
     @Test
+    @Tag("slow")
     void a_backlog_longer_than_a_subscription_s_queue_comes_whole() {
         ClusterKeys keys = KEYS.strict();
         Peer writer =

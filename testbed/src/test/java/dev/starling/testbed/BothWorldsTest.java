@@ -19,9 +19,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One scenario, written once: who receives what does not depend on the world it runs in. */
+@Tag("system")
 class BothWorldsTest {
     private static final int PEERS = 8;
     private static final Duration PATIENCE = Duration.ofSeconds(20);

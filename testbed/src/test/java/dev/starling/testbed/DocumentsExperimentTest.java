@@ -3,10 +3,12 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DocumentsExperimentTest {
     @Test
+    @Tag("slow")
     void all_end_equal_after_loss_crashes_and_a_partition_and_no_word_is_missing() {
         DocumentsExperiment.Settings settings = new DocumentsExperiment.Settings(16, 120, 0.02, 0.25, 20);
         DocumentsExperiment.Run run = DocumentsExperiment.run(settings, 1, Progress.NONE);

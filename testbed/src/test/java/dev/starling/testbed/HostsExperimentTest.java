@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HostsExperimentTest {
@@ -17,6 +18,7 @@ class HostsExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void two_hundred_hosts_get_connected_and_the_same_seed_gives_the_same_trace() {
         HostsExperiment.Run first = run(200, "noise", 1);
         assertThat(first.hosts()).isEqualTo(200);

@@ -3,8 +3,10 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.net.RealWorld;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class MainJobRealTest {
     @Test
     void the_main_job_runs_on_real_sockets() {

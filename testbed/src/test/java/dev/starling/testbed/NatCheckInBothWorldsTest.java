@@ -23,12 +23,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same check asks the same server over real sockets and simulated ones. */
 @Timeout(60)
+@Tag("system")
 class NatCheckInBothWorldsTest {
     private static final int DATAGRAM_BYTES_MAX = 2048;
 

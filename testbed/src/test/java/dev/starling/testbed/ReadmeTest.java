@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -175,6 +176,7 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("system")
     void the_document_on_disk_of_the_manual_runs(@TempDir Path path) {
         // begin
         try (StateFolder folder = StateFolder.open(path); // any folder; it holds the peer's key, too
@@ -192,6 +194,7 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("system")
     void the_room_of_the_manual_runs() throws IOException {
         // begin
         try (World world = RealWorld.open()) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ class SnapshotOfJobTest {
     }
 
     @Test
+    @Tag("system")
     void real_peers_are_all_in_it() {
         try (RealWorld world = RealWorld.open();
                 MainJob job = MainJob.of(world, settings(world, 6, "ring"), Progress.NONE)) {

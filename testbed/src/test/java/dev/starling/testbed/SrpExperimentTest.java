@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SrpExperimentTest {
@@ -26,6 +27,7 @@ class SrpExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void without_repair_a_fanout_of_three_misses_some_as_theory_says() {
         SrpExperiment.Run run = SrpExperiment.run(settings(false), 1);
         System.out.println(run);

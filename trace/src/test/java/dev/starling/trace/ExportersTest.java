@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class ExportersTest {
     }
 
     @Test
+    @Tag("system")
     void zipkin_gets_version_2_of_its_json() throws Exception {
         try (Receiver receiver = new Receiver(202)) {
             ZipkinExporter exporter = new ZipkinExporter(receiver.uri());
@@ -94,6 +96,7 @@ class ExportersTest {
     }
 
     @Test
+    @Tag("system")
     void a_server_that_refuses_or_is_not_there_costs_spans_and_nothing_else() throws Exception {
         try (Receiver receiver = new Receiver(500)) {
             ZipkinExporter refused = new ZipkinExporter(receiver.uri());
@@ -124,6 +127,7 @@ class ExportersTest {
     }
 
     @Test
+    @Tag("system")
     void who_asks_for_time_gets_it_and_all_spans() throws Exception {
         try (Receiver receiver = new Receiver(new Receiver.Answer(429, 1, new byte[0]), new Receiver.Answer(202))) {
             ZipkinExporter exporter = new ZipkinExporter(receiver.uri());
@@ -135,6 +139,7 @@ class ExportersTest {
     }
 
     @Test
+    @Tag("system")
     void what_a_collector_refuses_of_a_batch_is_counted_with_its_reason() throws Exception {
         byte[] partly = ExportTraceServiceResponse.newBuilder()
                 .setPartialSuccess(ExportTracePartialSuccess.newBuilder()

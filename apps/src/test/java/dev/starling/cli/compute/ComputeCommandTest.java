@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of the manual, run for many inputs. */
-@Timeout(90)
+@Timeout(300) // Worker processes run at low priority, so other load slows them severely.
 class ComputeCommandTest {
     private static final String PRIMES = "../examples/compute/primes.wasm";
 
@@ -39,6 +41,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void each_file_has_its_result_under_the_same_name_and_the_next_run_does_what_is_missing() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in/more"));
         Files.writeString(folder.resolve("in/ten"), "10");
@@ -62,6 +65,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void each_line_has_its_result_on_the_same_line() throws IOException {
         Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "\uFEFF10\r\nx\r\n100\r\n");
         Result result = compute(lines);
@@ -111,6 +115,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void whoever_ends_it_is_told_how_far_it_is() throws IOException, InterruptedException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Files.writeString(inputs.resolve("a"), "10");
@@ -118,6 +123,7 @@ class ComputeCommandTest {
         for (String where : new String[] {"--local", "--private"}) {
             Path out = folder.resolve("out" + where);
             Cli.Running run = new Cli()
+                    .onTerminal()
                     .start(
                             "compute",
                             PRIMES,
@@ -129,12 +135,9 @@ class ComputeCommandTest {
                             "--cores",
                             "2",
                             "--json");
-            Path log = out.resolve(".starling-compute-log");
-            while (!Files.exists(log) || !Files.readString(log).endsWith(" a\n")) {
-                Thread.sleep(50);
-            }
-            // It is counted right after it is written down.
-            Thread.sleep(1000);
+            // The progress line appears after the result has been both logged and counted.
+            run.until("units 1/2", Duration.ofMinutes(2));
+            assertThat(out.resolve(".starling-compute-log")).content().endsWith(" a\n");
             Result ended = run.stop();
             assertThat(ended.exitCode()).isEqualTo(130);
             assertThat(ended.lines().getLast())
@@ -143,6 +146,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void an_interrupted_job_comes_back_at_its_address_and_leaves_no_key_in_the_end()
             throws IOException, InterruptedException {
         String lines =
@@ -159,6 +163,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void more_fuel_does_only_what_had_too_little() throws IOException {
         Path lines = Files.writeString(folder.resolve("numbers.jsonl"), "10\n100000\n");
         assertThat(compute(lines, "--fuel", "100000").out()).contains("allow more with --fuel");
@@ -167,6 +172,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_program_that_is_too_large_to_be_sent_says_so() throws IOException {
         Path large = Files.copy(Path.of(PRIMES), folder.resolve("large.wasm"));
         // A part for debuggers, of 16 MiB.

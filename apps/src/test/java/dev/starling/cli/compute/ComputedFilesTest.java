@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Folders and files as people have them, and what stays right in them whatever happens. */
-@Timeout(90)
+@Timeout(300) // Worker processes run at low priority, so other load slows them severely.
+@Tag("system")
 class ComputedFilesTest {
     private static final String PRIMES = "../examples/compute/primes.wasm";
 

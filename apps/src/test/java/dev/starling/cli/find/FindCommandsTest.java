@@ -7,12 +7,15 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.testing.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,13 +44,14 @@ class FindCommandsTest {
     }
 
     /** A host says where it listens before it has met the others. */
-    private static Result found(String id) throws InterruptedException {
-        Result result = run("find", id, "--json");
-        for (int i = 0; i < 100 && result.exitCode() != ExitCode.DONE; i++) {
-            Thread.sleep(100);
-            result = run("find", id, "--json");
-        }
-        return result;
+    private static Result found(String id) {
+        AtomicReference<Result> last = new AtomicReference<>();
+        Eventually.passes(() -> {
+            Result result = run("find", id, "--json");
+            last.set(result);
+            assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DONE);
+        });
+        return last.get();
     }
 
     @AfterAll
@@ -86,6 +90,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void who_provides_something_stays_until_ctrl_c_and_is_found() throws Exception {
         Running provider = new Cli().start("provide", CONTENT, "--json", "--private", "--bootstrap", address(1));
         assertThat(Json.object(provider.firstLine()))
@@ -101,6 +106,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void once_leaves_as_soon_as_others_know_and_sends_them_to_the_host_of_the_same_key(@TempDir Path folder)
             throws Exception {
         String other = "bafkreid7qoywk77r7rj3slobqfekdvs57qwuwh5d2z3sqsw52iabe3mqne";
@@ -129,6 +135,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void once_others_are_told_of_no_port_that_closes_where_another_is_announced() {
         String other = "bafkreifzjut3te7nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
         Result result = run("provide", other, "--once", "--announce", "/ip4/127.0.0.1/tcp/4999");
@@ -142,6 +149,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_peer_that_was_killed_is_heard_of_and_not_reached() throws Exception {
         Running gone = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json", "--bootstrap", address(0));
         String id = (String) Json.object(gone.firstLine()).get("peerId");
@@ -163,6 +171,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_name_is_published_and_resolved() {
         Result published = run("name", "publish", CONTENT, "--json");
         assertThat(published.exitCode()).as(published.err()).isZero();
@@ -176,6 +185,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void what_nobody_knows_ends_with_one_and_the_reason() {
         for (String wanted :
                 List.of(NOBODY, "ipns://" + NOBODY, "/ipfs/QmYwAPJzv5CZsnA625s3Xf2nemtYgPpHdWEz79ojWnPbdG/")) {
@@ -187,6 +197,7 @@ class FindCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_peer_to_begin_with_that_is_not_there_is_named() {
         Result result = Cli.run(
                 "find", NOBODY, "--private", "--timeout", "2s", "--bootstrap", "/ip4/127.0.0.1/tcp/9/p2p/" + id(0));

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void the_end_of_stdin_ends_our_half_and_the_answer_still_comes() {
         peer.handle(
                 "/count/1.0.0",
@@ -96,6 +98,7 @@ class CallCommandTest {
 
     @Test
     @SuppressWarnings("try") // closing the keyboard is what is tested
+    @Tag("system")
     void the_other_sides_end_leaves_our_half_open() throws Exception {
         CompletableFuture<byte[]> heard = new CompletableFuture<>();
         peer.handle("/first/1.0.0", stream -> {
@@ -116,6 +119,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_reset_is_a_failure_with_a_reason() {
         peer.handle("/reset/1.0.0", stream -> {
             stream.readExactly(5);
@@ -133,6 +137,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_reset_after_the_other_side_has_finished_ends_a_call_that_waits_for_stdin() throws Exception {
         CountDownLatch finished = new CountDownLatch(1);
         peer.handle("/late/1.0.0", stream -> {
@@ -150,6 +155,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_lost_connection_ends_a_call_that_waits_for_stdin() throws Exception {
         peer.handle("/echo/1.0.0", stream -> {
             stream.write("up".getBytes(StandardCharsets.UTF_8));
@@ -164,6 +170,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_protocol_that_is_not_spoken_is_named() {
         Result result = new Cli().reads("hello").call("call", tcp(), "/none/1.0.0");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -172,6 +179,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void ctrl_c_ends_it_while_stdin_waits_whether_or_not_the_other_side_has_finished() throws Exception {
         CountDownLatch reset = new CountDownLatch(1);
         peer.handle("/wait/1.0.0", stream -> {
@@ -198,6 +206,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void who_does_not_read_the_output_holds_the_other_side_back_and_ctrl_c_still_ends_it() throws Exception {
         CompletableFuture<Long> written = new CompletableFuture<>();
         peer.handle("/flood/1.0.0", stream -> {
@@ -236,6 +245,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void output_that_nobody_reads_any_more_ends_it_quietly() {
         peer.handle("/echo/1.0.0", CallCommandTest::echo);
         assertThat(new Cli().reads("hello").closed().call("call", tcp(), "/echo/1.0.0"))
@@ -243,6 +253,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void output_that_cannot_be_written_and_input_that_cannot_be_read_are_told() {
         peer.handle("/echo/1.0.0", CallCommandTest::echo);
         Result full = new Cli().reads("hello").writes(new Full()).call("call", tcp(), "/echo/1.0.0");
@@ -261,6 +272,7 @@ class CallCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_terminal_is_shown_escapes_and_a_pipe_gets_the_bytes() {
         byte[] bytes = ATTACK.getBytes(StandardCharsets.UTF_8);
         peer.handle("/attack/1.0.0", stream -> {

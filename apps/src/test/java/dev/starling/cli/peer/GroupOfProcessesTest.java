@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,7 @@ public class GroupOfProcessesTest {
     }
 
     @Test
+    @Tag("system")
     void nobody_there_is_told_on_stderr_with_exit_code_1() {
         String[] group = {"--cluster", "team", "--bootstrap", "127.0.0.1:9", "--timeout", "200ms"};
         Result publish = Cli.run(with(group, "publish", "--json", "--secret", SECRET, "hello"));
@@ -86,6 +88,7 @@ public class GroupOfProcessesTest {
     }
 
     @Test
+    @Tag("system")
     void an_address_in_use_is_named() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
         String at = address(seed.until("\n"));
@@ -111,6 +114,7 @@ public class GroupOfProcessesTest {
     }
 
     @Test
+    @Tag("system")
     void what_was_typed_is_quoted_in_messages() {
         for (String[] line : new String[][] {
             {ATTACK},

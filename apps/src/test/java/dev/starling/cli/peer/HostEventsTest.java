@@ -19,6 +19,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,9 +156,7 @@ class HostEventsTest {
             // Returns although nobody reads: this thread is that of a connection.
             IntStream.range(0, 10_100).forEach(i -> events.add(stream("/" + i)));
             reads.countDown();
-            while (lines.get() < 10_001) {
-                Thread.onSpinWait();
-            }
+            Eventually.holds(() -> lines.get() >= 10_001);
         }
         assertThat(out.toString(StandardCharsets.UTF_8).lines()).hasSize(10_001);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("starling host: 100 events were lost");

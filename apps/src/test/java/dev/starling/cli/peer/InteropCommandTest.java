@@ -9,6 +9,7 @@ import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +93,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void one_begins_a_network_another_provides_and_a_third_finds_both() throws Exception {
         Map<String, String> variables = new HashMap<>(
                 Map.of("REDIS_ADDR", redis.address(), "TEST_KEY", "a5b50d5e", "LISTENER_IP", "127.0.0.1"));
@@ -118,6 +121,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void what_an_earlier_run_left_under_the_key_does_not_matter() throws Exception {
         redis.put("a5b50d5e_listener_multiaddr", "/ip4/127.0.0.1/tcp/9");
         Running listener = with(variables(false, "tcp", "noise")).start("interop");
@@ -128,6 +132,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void names_of_older_test_plans_are_understood_and_answered_in_json() throws Exception {
         Map<String, String> legacy = Map.of(
                 "is_dialer",
@@ -160,6 +165,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void perf_reports_upload_download_and_latency() throws Exception {
         Running listener = with(variables(false, "tcp", "noise")).start("interop", "perf");
         Result result = with(variables(
@@ -194,6 +200,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void json_is_a_line_for_each_measurement() throws Exception {
         Running listener = with(variables(false, "tcp", "noise")).start("interop", "perf");
         Result result = with(variables(
@@ -229,6 +236,7 @@ class InteropCommandTest {
         "LATENCY_ITERATIONS,0,a number",
         "LISTENER_IP,here,here"
     })
+    @Tag("system")
     void a_variable_that_this_host_cannot_serve_is_named(String name, String value, String expected) {
         Result result = with(variables(false, "tcp", "noise", name, value)).call("interop");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -248,6 +256,7 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_listener_that_never_comes_and_an_address_of_no_use_are_told() {
         redis.put("a5b50d5e_listener_multiaddr", "nonsense\u001b[2J");
         Result nonsense = with(variables(true, "tcp", "noise")).call("interop", "perf");
@@ -277,11 +286,10 @@ class InteropCommandTest {
     }
 
     @Test
+    @Tag("system")
     void ctrl_c_ends_a_dialer_that_waits_for_its_listener() throws Exception {
         Running dialer = with(variables(true, "tcp", "noise")).start("interop");
-        while (redis.asked().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Eventually.holds(() -> !redis.asked().isEmpty());
         assertThat(dialer.stop().exitCode()).isEqualTo(130);
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -228,6 +229,7 @@ class KeyCommandTest {
     }
 
     @Test
+    @Tag("system")
     void openssl_reads_what_is_written_and_writes_what_is_read() throws Exception {
         assumeTrue(isInstalled("openssl"), "skipped: no openssl here");
         vector("vector.key");

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two who know nothing but a seed: {@code seed --relay}, {@code host --bootstrap} and {@code ping ID --bootstrap}. */
 @Timeout(60)
+@Tag("system")
 class MeetingByIdTest {
     private static Running seed;
     private static Running host;

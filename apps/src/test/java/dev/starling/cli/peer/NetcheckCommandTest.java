@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_relay_that_answers_stun_at_ports_of_its_own_is_asked_there() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = seed.firstLine().replaceAll(".*?(/ip4/127.0.0.1/tcp/[0-9]+).*", "$1");
@@ -103,6 +105,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void nobody_who_answers_is_a_failure() throws IOException {
         try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
             Result result = Cli.run("netcheck", "--reflector", "127.0.0.1:" + silent.getLocalPort());
@@ -112,6 +115,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_server_that_is_reached_by_tcp_alone_shows_that_udp_is_blocked() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Result result = Cli.run("netcheck", "--json", "--reflector", "127.0.0.1:" + server.getLocalPort());
@@ -124,6 +128,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void ctrl_c_ends_a_long_check() throws Exception {
         Running seed = seed();
         Running check = new Cli().start("netcheck", "--lifetime", "--reflector", (String)
@@ -134,6 +139,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_seed_without_the_option_says_nothing_of_stun() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
         assertThat(Json.object(seed.firstLine())).containsOnlyKeys("event", "address", "port", "peerId", "addrs");
@@ -155,6 +161,7 @@ class NetcheckCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_seeds_port_for_hosts_is_not_taken_for_a_stun_server_whose_udp_is_blocked() throws Exception {
         Running host = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
         String address = (String) ((List<?>) Json.object(host.firstLine()).get("addrs")).getFirst();

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who serves strangers does so whatever goes wrong with one of them. */
 @Timeout(60)
+@Tag("system")
 class ServingCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"host --listen /ip4/127.0.0.1/tcp/0", "seed --listen 127.0.0.1:0 --relay"})

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag("system")
     void what_a_killed_process_left_is_taken_away() throws Exception {
         Path left = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)

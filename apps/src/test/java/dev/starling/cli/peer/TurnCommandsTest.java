@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class TurnCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_seed_s_made_up_user_gets_an_address_and_the_same_one_after_a_restart() throws Exception {
         String state = folder.resolve("seed").toString();
         Running seed = seed("--turn", "--state", state);
@@ -63,6 +65,7 @@ class TurnCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void credentials_made_with_the_secret_are_good() throws Exception {
         Path secret = folder.resolve("secret");
         Files.writeString(secret, "shared\r\n");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void several_files_arrive_in_one_folder() throws IOException, InterruptedException {
         Path trip = Files.createDirectories(folder.resolve("trip"));
         Path one = Files.writeString(trip.resolve("one.txt"), "1");
@@ -94,6 +96,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void what_exists_is_not_replaced_and_the_advice_can_be_followed_with_the_same_code()
             throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("egg.txt"), "blue");
@@ -114,6 +117,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_place_is_looked_at_before_the_code_is_used_and_a_slash_means_a_folder()
             throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("egg.txt"), "blue");
@@ -131,6 +135,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_text_is_printed() throws InterruptedException {
         Running sending = new Cli().start(command("send", "--text", "under the mat"));
         Result got = new Cli().call(command("get", code(sending)));
@@ -139,6 +144,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_server_that_is_not_there_is_named() {
         Result result = new Cli().call("send", "--text", "x", "--relay-url", "ws://127.0.0.1:9/v1");
         assertThat(result.exitCode()).isEqualTo(1);
@@ -146,6 +152,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_browser_fetches_it_from_a_page_and_leaves_something_there() throws IOException, InterruptedException {
         Path egg = Files.writeString(folder.resolve("egg.txt"), "blue");
         Path into = Files.createDirectories(folder.resolve("into"));
@@ -179,6 +186,7 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void what_was_uploaded_is_counted_once() throws IOException, InterruptedException {
         Path file = Files.write(folder.resolve("film"), new byte[1 << 20]);
         Running sending = new Cli().start(command("send", file.toString()));

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,18 +71,17 @@ class SharingCommandsTest {
     }
 
     /** A Napster server confirms no offer. */
-    private static void untilOffered(String server, int files) throws InterruptedException {
-        for (int i = 0; i < 50; i++) {
-            Result result = Cli.run("napster", "--server", server, "--nick", "clara" + i, "--search", "elise");
-            if (result.lines().stream().filter(line -> line.endsWith("anna")).count() == files) {
-                return;
-            }
-            Thread.sleep(100);
-        }
-        throw new AssertionError("the server does not come to know of " + files + " files");
+    private static void untilOffered(String server, int files) {
+        AtomicInteger attempts = new AtomicInteger();
+        Eventually.passes(() -> {
+            String nick = "clara" + attempts.getAndIncrement();
+            Result result = Cli.run("napster", "--server", server, "--nick", nick, "--search", "elise");
+            assertThat(result.lines()).filteredOn(line -> line.endsWith("anna")).hasSize(files);
+        });
     }
 
     @Test
+    @Tag("system")
     void what_is_typed_is_done_and_what_failed_stands_in_the_exit_code() throws Exception {
         Running server = new Cli().start("napster", "--serve", "--listen", "127.0.0.1:0");
         String at = address(server);
@@ -106,6 +108,7 @@ class SharingCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void the_same_search_finds_the_same_again_under_its_number() throws Exception {
         Files.createDirectories(folder.resolve("music/new"));
         Files.writeString(folder.resolve("music/new/Für Elise.ogg"), "another one");
@@ -132,6 +135,7 @@ class SharingCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_search_that_finds_nothing_fails() throws Exception {
         Running alone = new Cli().start("gnutella", "--listen", "127.0.0.1:0");
         Result nothing =

@@ -7,11 +7,13 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Several machines, on loopback. */
 @Timeout(120)
+@Tag("system")
 class LabMemberTest {
     private static String address(Running member) throws InterruptedException {
         return (String) Json.object(member.firstLine()).get("address");

@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Json;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class SimulateOverlaysTest {
         "walks --graph powerlaw:2.3 --queries 3 --replication square-root --check 2",
         "anonymity --spread gossip --fanout 3 --spies 0.2 --messages 4"
     })
+    @Tag("slow")
     void equal_seeds_give_equal_lines_on_any_number_of_threads(String options) {
         String[] one = ("simulate " + options + " --peers 300 --runs 6 --seed 9 --json").split(" ");
         String[] two = ("simulate " + options + " --peers 300 --runs 6 --seed 9 --json --threads 2").split(" ");

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_recording_is_read_as_it_was_saved_and_as_far_as_it_was_written() throws IOException {
         Path file = folder.resolve("run.jsonl");
         new Cli().call("testbed", "run", "slow-peer", "--record", file.toString());

@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class TestbedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--seed=1", "--simulated"})
+    @Tag("system")
     void commands_are_obeyed_or_explained(String world) {
         Result result = new Cli().reads(TYPED).call("testbed", "--peers", "3", "--port", "0", world);
         assertThat(result.exitCode()).as(result.err()).isZero();
@@ -83,6 +85,7 @@ class TestbedCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--seed=1", "--simulated"})
+    @Tag("system")
     void the_end_of_stdin_leaves_it_up_until_ctrl_c(String world) throws Exception {
         Running running = new Cli().reads("ping 0 1\n").start("testbed", "--peers", "2", "--no-page", world);
         running.until("0 -> 1: ");
@@ -93,6 +96,7 @@ class TestbedCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void ctrl_c_ends_it_while_stdin_waits() throws Exception {
         try (PipedOutputStream keyboard = new PipedOutputStream();
                 PipedInputStream stdin = new PipedInputStream(keyboard)) {
@@ -106,6 +110,7 @@ class TestbedCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void the_page_is_served_and_its_address_printed() throws Exception {
         Running running = new Cli().reads("").start("testbed", "--peers", "2", "--simulated", "--port", "0", "--json");
         String out = running.until("\"event\":\"page\"");
@@ -123,6 +128,7 @@ class TestbedCommandsTest {
     }
 
     @Test
+    @Tag("system")
     void a_port_that_is_taken_is_explained_and_the_testbed_goes_on() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Result result = new Cli()

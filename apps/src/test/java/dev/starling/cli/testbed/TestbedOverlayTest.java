@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class TestbedOverlayTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gossip", "gnutella"})
+    @Tag("system")
     void once_is_a_round_and_a_summary(String overlay) {
         Result result = Cli.run("testbed", "--overlay", overlay, "--peers", "5", "--simulated", "--once");
         assertThat(result.exitCode()).as(result.err()).isZero();
@@ -67,6 +69,7 @@ class TestbedOverlayTest {
     }
 
     @Test
+    @Tag("system")
     void what_is_typed_is_obeyed_between_rounds_of_real_peers() {
         Result result = new Cli().reads(TYPED).call("testbed", "--overlay", "gnutella", "--peers", "4");
         assertThat(result.exitCode()).as(result.err()).isZero();

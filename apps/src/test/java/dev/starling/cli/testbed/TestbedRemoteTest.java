@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code starling testbed snapshot} and {@code trace} beside a testbed that is up. */
 @Timeout(60)
+@Tag("system")
 class TestbedRemoteTest {
     @Test
     void a_testbed_that_is_up_is_asked_by_the_address_that_it_printed() throws Exception {

@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TestbedTracesTest {
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "udp"})
+    @Tag("system")
     void the_summary_ends_with_a_snapshot_and_the_traces(String transport, @TempDir Path folder) throws Exception {
         Path file = folder.resolve("spans.jsonl");
         Result result = Cli.run(
@@ -43,6 +45,7 @@ class TestbedTracesTest {
     }
 
     @Test
+    @Tag("system")
     void a_snapshot_is_taken_by_command_and_says_who_is_missing() {
         Result result = new Cli()
                 .reads("snapshot\nsnapshot 2\nkill 1\nsnapshot 0\nsnapshot 9\nsnapshot x\nquit\n")

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ class ChatCommandTest {
     }
 
     @Test
+    @Tag("system")
     void what_was_said_to_nobody_is_lost_or_kept_and_either_is_said() throws Exception {
         Result lost = new Cli().reads("anybody?\n").call("chat", "attic", "--timeout", "300ms");
         assertThat(lost.exitCode()).isEqualTo(1);
@@ -67,6 +69,7 @@ class ChatCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_secret_keeps_others_out() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "only we\n");
         Running ann = new Cli().start("chat", "den", "--secret-file", secret.toString(), "--json");
@@ -81,6 +84,7 @@ class ChatCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_code_that_brings_something_else_than_was_shown_is_not_taken() throws Exception {
         Path given = Files.createDirectory(folder.resolve("given"));
         Files.writeString(given.resolve("profile"), "words");
@@ -127,6 +131,7 @@ class ChatCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_file_that_one_gives_others_get_with_no_server_and_a_program_s_lines_are_no_commands() throws Exception {
         Path recipe = Files.writeString(folder.resolve("the recipe.txt"), "leeks");
         Path into = Files.createDirectory(folder.resolve("into"));
@@ -169,6 +174,7 @@ class ChatCommandTest {
     }
 
     @Test
+    @Tag("system")
     void quit_ends_it_and_a_line_that_was_not_said_is_in_the_exit_code() {
         assertThat(new Cli()
                         .reads("/quit\nunsaid\n")

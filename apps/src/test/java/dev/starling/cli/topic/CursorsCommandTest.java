@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class CursorsCommandTest {
     }
 
     @Test
+    @Tag("system")
     void programs_with_webrtc_are_told_of_stun_and_turn_if_they_are_let_in(@TempDir Path folder) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "of the server\n");
         Path password = Files.writeString(folder.resolve("password"), "ours\n");
@@ -70,6 +72,7 @@ class CursorsCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_terminal_gets_a_code_for_cameras() throws Exception {
         Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0");
         assertThat(running.until("▀")).contains("/lobby");
@@ -77,6 +80,7 @@ class CursorsCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_secret_with_which_no_browser_comes_in_is_refused_at_the_start(@TempDir Path folder) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "x".repeat(257));
         Result result =
@@ -86,6 +90,7 @@ class CursorsCommandTest {
     }
 
     @Test
+    @Tag("system")
     void behind_a_proxy_others_are_invited_to_the_public_address() throws Exception {
         Running running = new Cli()
                 .start(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_thousand_lines_arrive_in_order() throws Exception {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 1000; i++) {
@@ -74,6 +76,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void whoever_publishes_to_nobody_is_told_so() {
         Result alone = new Cli().reads("anybody?\n").call("topic", "elsewhere", "--timeout", "300ms", "--json");
 
@@ -84,6 +87,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void whoever_names_a_peer_that_is_not_there_is_told_why() {
         Result alone = new Cli()
                 .reads("x\n")
@@ -95,6 +99,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void two_who_know_a_seed_find_each_other_there() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
         String point = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
@@ -110,6 +115,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void a_host_carries_a_topic_for_those_who_know_it_alone() throws Exception {
         Running host = new Cli().start("host", "--topic", "weather", "--topic", "tides", "--json");
         String known = (String) ((List<?>) Json.object(host.firstLine()).get("addrs")).getFirst();
@@ -127,6 +133,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void what_strangers_write_is_text_on_a_terminal() throws Exception {
         Running reader = new Cli().onTerminal().start("topic", "news", "--bootstrap", address, "--color", "never");
         reader.until("1 peer is there");
@@ -139,6 +146,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void the_name_is_asked_for() {
         Result result = Cli.run("topic");
         assertThat(result.exitCode()).isEqualTo(2);
@@ -148,6 +156,7 @@ class TopicCommandTest {
     }
 
     @Test
+    @Tag("system")
     void two_who_know_nobody_but_a_host_find_each_other_in_its_kademlia_network() throws Exception {
         Running host = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
         String known = host.until("\"listening\"").replaceAll("(?s).*\"(/ip4/127[^\"]+)\".*", "$1");

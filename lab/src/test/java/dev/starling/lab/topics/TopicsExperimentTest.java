@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A topic among many hosts. */
@@ -23,6 +24,7 @@ class TopicsExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void with_half_of_the_hosts_silent_99_of_100_messages_arrive() {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(TopicsExperiment.run(settings(200, 1000, 0.5), seed).delivered())
@@ -32,6 +34,7 @@ class TopicsExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void the_same_seed_gives_the_same_run() {
         assertThat(TopicsExperiment.run(settings(60, 20_000, 0.1), 5))
                 .isEqualTo(TopicsExperiment.run(settings(60, 20_000, 0.1), 5));

@@ -7,6 +7,7 @@ import dev.starling.epidemic.gossip.GossipConfig.Mode;
 import dev.starling.lab.Theory;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is known about gossip in closed form. */
@@ -20,6 +21,7 @@ class GossipTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void pushing_for_ever_reaches_all_within_a_fifth_of_pittels_rounds() {
         for (int fanout : new int[] {1, 2, 4}) {
             for (double loss : new double[] {0, 0.25, 0.5}) {
@@ -87,6 +89,7 @@ class GossipTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void push_and_pull_together_obey_both() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PUSH_PULL, 1).run(7).row("infectedByRound");

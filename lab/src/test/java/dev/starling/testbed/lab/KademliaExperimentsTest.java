@@ -11,6 +11,7 @@ import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.lab.kad.KadTown;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kademlia's members in a crowd. */
@@ -24,6 +25,7 @@ final class KademliaExperimentsTest {
     }
 
     @Test
+    @Tag("slow")
     void members_are_found_lengthothers_come_and_go_and_a_seed_repeats_it() {
         KademliaExperiment experiment = new KademliaExperiment(80, 2, 5, 60);
         Outcome outcome = experiment.run(1);
@@ -34,6 +36,7 @@ final class KademliaExperimentsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_network_begins_as_if_its_members_had_joined_and_been_there_for_a_while() {
         int members = 150;
         int length = 20 * 60_000;
@@ -63,6 +66,7 @@ final class KademliaExperimentsTest {
     }
 
     @Test
+    @Tag("slow")
     void twenty_who_live_around_a_key_hide_what_is_there_only_from_those_who_do_not_look_further() {
         Outcome defended = new EclipseExperiment(150, 20, true, 30).run(1);
         Outcome open = new EclipseExperiment(150, 20, false, 30).run(1);

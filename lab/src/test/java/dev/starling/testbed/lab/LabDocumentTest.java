@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class LabDocumentTest {
                 "swim-suspicion",
                 "lifeguard"
             })
+    @Tag("slow")
     void a_quick_claim_comes_out_as_the_table_says(String name) throws IOException {
         Finding finding = Laboratory.run(Catalogue.find(name).orElseThrow(), 2, (step, done, of) -> {});
         assertThat(rows()).contains(LabReport.row(finding));

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class LabStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void the_report_is_one_page_with_a_plot_for_every_curve() throws IOException {
         Claim curve = Catalogue.find("infect-and-die").orElseThrow();
         store.report(List.of(Laboratory.run(curve, 2, (step, done, of) -> {})));

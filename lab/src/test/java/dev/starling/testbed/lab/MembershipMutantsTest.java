@@ -18,6 +18,7 @@ import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -135,12 +136,14 @@ class MembershipMutantsTest {
     }
 
     @Test
+    @Tag("slow")
     void hyparview_without_a_fault_obeys() {
         assertThat(obeys(Fault.NONE)).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
     void every_fault_shows_in_the_graph(Fault fault) {
         assertThat(obeys(fault)).isFalse();
     }
@@ -148,6 +151,7 @@ class MembershipMutantsTest {
     /** With contacts that are asked now and then, or without, by what the reserves remember of the other half. */
     @ParameterizedTest
     @ValueSource(longs = {20L * MembershipCrowd.ROUND_NS, HyParViewConfig.NEVER})
+    @Tag("slow")
     void halves_of_a_partition_merge(long refreshNs) {
         Peers peers = new Peers(Fault.NONE, CONFIG.times(CONFIG.periodNs(), CONFIG.answerNs(), refreshNs), 1);
         int[] islands = new int[N];

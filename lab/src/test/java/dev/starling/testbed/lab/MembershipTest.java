@@ -9,6 +9,7 @@ import dev.starling.membership.swim.SwimConfig.Lifeguard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is said about memberships, on small ones. */
@@ -28,6 +29,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("slow")
     void hyparview_survives_half_of_its_peers() {
         Summary summary = runs(MembershipExperiment.of(HYPARVIEW, 1000).fail(0.5), 4);
         assertThat(summary.of("connectedBefore").min()).isEqualTo(1);
@@ -40,6 +42,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("slow")
     void keep_alives_find_the_dead_and_one_sided_links_where_links_lose_messages_and_tell_nothing() {
         Summary summary = runs(
                 MembershipExperiment.of(
@@ -66,6 +69,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("slow")
     void seeds_forget_the_dead_when_their_leases_end_and_without_seeds_nobody_forgets() {
         MembershipProtocol seeds = new MembershipProtocol.Seeds(dev.starling.membership.seeds.SeedsConfig.DEFAULT.times(
                 java.time.Duration.ofNanos(MembershipCrowd.ROUND_NS),

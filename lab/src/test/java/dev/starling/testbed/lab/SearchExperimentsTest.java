@@ -7,6 +7,7 @@ import dev.starling.swarming.SwarmingConfig;
 import dev.starling.testbed.lab.AnonymityExperiment.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Searches, swarms and spies: what must be so in every run, and that it comes again. */
@@ -29,6 +30,7 @@ class SearchExperimentsTest {
     }
 
     @Test
+    @Tag("slow")
     void one_thread_and_two_give_equal_outcomes() {
         for (Experiment experiment : List.of(
                 FLAT,

@@ -2,7 +2,9 @@ package dev.starling.testbed.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testing.Tier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotExperimentTest {
@@ -14,7 +16,7 @@ class SnapshotExperimentTest {
     }
 
     private static void assertNoErrors(SnapshotExperiment experiment, int runs) {
-        for (long seed = 1; seed <= runs; seed++) {
+        for (long seed = 1; seed <= Tier.seeds(runs); seed++) {
             Outcome outcome = experiment.run(seed);
             assertThat(outcome.number("errors"))
                     .as("%s: %s", experiment, outcome)
@@ -43,11 +45,13 @@ class SnapshotExperimentTest {
     @Test
     void snapshots_without_channel_states_are_caught_by_conservation_and_not_by_clocks() {
         SnapshotExperiment mutant = SnapshotExperiment.chandyLamport(20).withoutChannels();
-        assertThat(sum(mutant, 20, "conserved")).isZero();
-        assertThat(sum(mutant, 20, "consistent")).isEqualTo(20);
+        int runs = Tier.seeds(20);
+        assertThat(sum(mutant, runs, "conserved")).isZero();
+        assertThat(sum(mutant, runs, "consistent")).isEqualTo(runs);
     }
 
     @Test
+    @Tag("slow")
     void chandy_and_lamport_over_channels_that_reorder_is_caught() {
         SnapshotExperiment mutant = SnapshotExperiment.chandyLamport(20).reordering(true);
         assertThat(sum(mutant, 40, "conserved")).isLessThan(8);

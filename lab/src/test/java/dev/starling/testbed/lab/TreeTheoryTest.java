@@ -7,6 +7,7 @@ import dev.starling.testbed.lab.TreeExperiment.Protocol;
 import dev.starling.tree.plumtree.PlumtreeConfig;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is said about trees: optimal, and not fault tolerant. */
@@ -39,6 +40,7 @@ class TreeTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void the_spanning_tree_protocol_takes_twice_the_forward_delay_to_stand() {
         Summary summary = runs(Protocol.STP, 300, 0, 3);
         assertThat(summary.of("buildMs").min()).isGreaterThanOrEqualTo(30_000);

@@ -14,11 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Names, against a name server on loopback. */
 @Timeout(60)
+@Tag("system")
 final class DnsResolverTest {
     private static final PeerId WANTED =
             Identity.generate(new SplittableRandom(1)).peerId();

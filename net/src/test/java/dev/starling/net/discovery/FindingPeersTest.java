@@ -11,17 +11,17 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whole peers find each other by names and by multicast DNS, on real sockets of loopback. */
 @Timeout(60)
+@Tag("system")
 class FindingPeersTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -62,11 +62,8 @@ class FindingPeersTest {
 
     @Test
     void peers_with_multicast_dns_reach_each_other_by_their_ids() throws Exception {
-        int port;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        try (RealWorld world = RealWorld.open().mdnsOnLoopback(port)) {
+        try (ReservedPort port = new ReservedPort();
+                RealWorld world = RealWorld.open().mdnsOnLoopback(port.number())) {
             Peer one = world.peer(o -> o.listen("/ip4/127.0.0.1/tcp/0").mdns(true));
             one.handle("/hi/1", stream -> stream.write(new byte[] {1}));
             CountDownLatch met = new CountDownLatch(1);

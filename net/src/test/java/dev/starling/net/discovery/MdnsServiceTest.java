@@ -7,6 +7,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,22 +17,28 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Multicast DNS on the loopback interface, in the group of a port that nobody else uses: nothing leaves the machine. */
 @Timeout(60)
+@Tag("system")
 final class MdnsServiceTest {
+    private ReservedPort port;
     private MdnsOptions options;
 
     @BeforeEach
     void aPortOfOurOwn() throws IOException {
-        try (DatagramChannel any = DatagramChannel.open()) {
-            any.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            int port = ((InetSocketAddress) any.getLocalAddress()).getPort();
-            options = MdnsOptions.DEFAULT.loopback().port(port);
-        }
+        port = new ReservedPort();
+        options = MdnsOptions.DEFAULT.loopback().port(port.number());
+    }
+
+    @AfterEach
+    void releasePort() {
+        port.close();
     }
 
     private static PeerId id(int seed) {
@@ -98,10 +105,11 @@ final class MdnsServiceTest {
                 DatagramChannel other = DatagramChannel.open()) {
             other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             InetSocketAddress to = new InetSocketAddress(InetAddress.getLoopbackAddress(), options.port());
-            while (first.service.counters().getOrDefault("rejected.malformed", 0L) == 0) {
+            Eventually.passes(() -> {
                 other.send(ByteBuffer.wrap(new byte[] {1, 2, 3}), to);
-                Thread.yield();
-            }
+                assertThat(first.service.counters().getOrDefault("rejected.malformed", 0L))
+                        .isPositive();
+            });
             try (Peer second = new Peer(2, "/ip4/127.0.0.1/tcp/1")) {
                 MdnsEvent.Found found = (MdnsEvent.Found) first.next();
                 assertThat(found.peer()).isEqualTo(second.id);

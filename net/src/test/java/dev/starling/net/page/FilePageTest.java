@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.net.files.FolderContents;
+import dev.starling.testing.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,12 +29,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A page for people of the same network, as a browser speaks to it. */
 @Timeout(60)
+@Tag("system")
 class FilePageTest implements FilePage.Watch {
     private static final String CODE = "7-crossover-clockwork";
 
@@ -231,7 +234,7 @@ class FilePageTest implements FilePage.Watch {
     }
 
     @Test
-    void a_file_that_is_left_goes_on_where_it_broke_off() throws IOException, InterruptedException {
+    void a_file_that_is_left_goes_on_where_it_broke_off() throws Exception {
         String path = leaving(enter().getFirst().get("key"), "../song ä.ogg", song.length);
         assertThat(has(path)).isEqualTo("0");
         try (Socket socket = new Socket("127.0.0.1", page.port())) {
@@ -239,19 +242,12 @@ class FilePageTest implements FilePage.Watch {
             out.write(("PUT " + path + "&from=0 HTTP/1.1\r\nHost: nest\r\nContent-Length: " + song.length + "\r\n\r\n")
                     .getBytes(StandardCharsets.ISO_8859_1));
             out.write(song, 0, 1_234_567);
-            while (has(path).equals("0")) {
-                Thread.onSpinWait();
-            }
+            Eventually.passes(() -> assertThat(has(path)).isNotEqualTo("0"));
             assertThat(page.isTaking()).isTrue();
         }
-        String from = has(path);
-        for (int i = 0; i < 200 && !from.equals("1234567"); i++) {
-            Thread.sleep(20);
-            from = has(path);
-        }
-        assertThat(from).isEqualTo("1234567");
+        Eventually.passes(() -> assertThat(has(path)).isEqualTo("1234567"));
         HttpResponse<String> rest = ask(
-                at(path + "&from=" + from)
+                at(path + "&from=1234567")
                         .PUT(HttpRequest.BodyPublishers.ofByteArray(song, 1_234_567, song.length - 1_234_567)),
                 HttpResponse.BodyHandlers.ofString());
         assertThat(rest.statusCode()).isEqualTo(201);

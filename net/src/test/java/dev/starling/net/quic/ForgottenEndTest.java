@@ -10,6 +10,7 @@ import dev.starling.peer.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ class ForgottenEndTest {
     private static final Duration ONE_WAY = Duration.ofMillis(80);
 
     @Test
+    @Tag("system")
     void an_end_arrives_although_its_packet_and_all_copies_were_lost() throws Exception {
         try (RealWorld world = RealWorld.open((text, cause) -> {})) {
             Peer server = world.peer(options -> options.listen("/ip4/127.0.0.1/udp/0/quic-v1"));

@@ -35,6 +35,7 @@ final class LossyPath implements AutoCloseable {
     /** Each who sends here has a socket of his own towards the other end. */
     private final Map<SocketAddress, DatagramSocket> far = new ConcurrentHashMap<>();
 
+    private final Set<SocketAddress> answered = ConcurrentHashMap.newKeySet();
     private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
     final AtomicInteger lost = new AtomicInteger();
@@ -55,9 +56,9 @@ final class LossyPath implements AutoCloseable {
         return made;
     }
 
-    /** From how many sockets something has come. */
-    int clients() {
-        return far.size();
+    /** Returns the number of clients to which the server has sent a packet, whether or not the path delivered it. */
+    int answeredClients() {
+        return answered.size();
     }
 
     int port() {
@@ -67,7 +68,11 @@ final class LossyPath implements AutoCloseable {
     private DatagramSocket begin(SocketAddress client) {
         try {
             DatagramSocket made = socket();
-            forward(made, from -> near, from -> client, () -> lossBack);
+            Way<SocketAddress> back = from -> {
+                answered.add(client);
+                return client;
+            };
+            forward(made, from -> near, back, () -> lossBack);
             return made;
         } catch (SocketException e) {
             throw new IllegalStateException(e);

@@ -7,6 +7,7 @@ import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
+import dev.starling.testing.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,12 +16,14 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Thousands of streams over a path that loses packets: each byte arrives, and each end. */
 @Timeout(180)
+@Tag("slow")
 class LossyPathTest {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final int AT_ONCE = 64;
@@ -51,9 +54,7 @@ class LossyPathTest {
                         Multiaddr.parse("/ip4/127.0.0.1/udp/" + path.port() + "/quic-v1/p2p/" + server.peerId());
                 Connection connection = world.peer(options -> {}).connect(List.of(there), SOON);
                 askMany(connection, seed);
-                for (int i = 0; ends.get() < STREAMS && failures.isEmpty() && i < 400; i++) {
-                    Thread.sleep(100);
-                }
+                Eventually.holds(SOON, () -> ends.get() >= STREAMS || !failures.isEmpty());
                 assertThat(failures).isEmpty();
                 assertThat(ends).hasValue(STREAMS);
                 assertThat(path.lost).hasValueGreaterThan(STREAMS / 100);

@@ -25,11 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What go-libp2p and rust-libp2p do or take, and no Starling does. */
 @Timeout(60)
+@Tag("system")
 class OtherStacksTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

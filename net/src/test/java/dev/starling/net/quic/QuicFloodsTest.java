@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.testing.Eventually;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -20,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a peer can do after its handshake with frames, resets and notices of ends (docs/attacks.md, row 12): lose its own connection. */
 @Timeout(60)
+@Tag("system")
 class QuicFloodsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String SINK = "/sink";
@@ -232,9 +235,7 @@ class QuicFloodsTest {
         QuicStreamChannel noticing = noticing();
         RawPeer.write(noticing, notices(-1, 0));
         noticing.shutdownOutput().sync();
-        while (connection.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == 0) {
-            Thread.sleep(5);
-        }
+        Eventually.holds(() -> connection.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) > 0);
         RawPeer.write(noticing(), notices(-1, 0));
         assertThat(whyClosed()).contains("a second unidirectional stream");
     }

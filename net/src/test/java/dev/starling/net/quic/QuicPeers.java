@@ -1,6 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.net.tcp.IoLoops;
@@ -16,7 +17,9 @@ import dev.starling.peer.link.Transport;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -26,7 +29,7 @@ final class QuicPeers implements AutoCloseable {
     private final IoLoops loops = IoLoops.open(LinkOptions.DEFAULT.loops(1), WorldClock.system(), this::failed);
     private final SocketLinks links = loops.driver();
     private final RealWorld world = RealWorld.open(this::failed);
-    private final List<QuicTransport> transports = new ArrayList<>();
+    private final Map<PeerId, QuicTransport> transports = new LinkedHashMap<>();
     private int opened;
 
     /** A protocol's transport is given addresses with peer ids, the world's without. */
@@ -58,7 +61,7 @@ final class QuicPeers implements AutoCloseable {
     Peer peer(QuicOptions limits, Consumer<PeerOptions> options) {
         Identity identity = Identity.generate(new SplittableRandom(++opened));
         QuicTransport transport = QuicTransport.open(links, identity, limits);
-        transports.add(transport);
+        transports.put(identity.peerId(), transport);
         return world.peer(
                 identity,
                 all -> options.accept(all.srp(false).protocol(new HostProtocol() {
@@ -73,9 +76,9 @@ final class QuicPeers implements AutoCloseable {
         return peer(limits, options -> options.listen("/ip4/127.0.0.1/udp/0/quic-v1"));
     }
 
-    /** How many strangers the peer that was opened last has sent away. */
-    long refused() {
-        return transports.getLast().counters().get("quic-handshakes-refused");
+    /** Returns the number of inbound handshakes that the peer refused or that failed. */
+    long refused(Peer peer) {
+        return transports.get(peer.peerId()).counters().get("quic-handshakes-refused");
     }
 
     static int port(Peer peer) {
@@ -90,7 +93,7 @@ final class QuicPeers implements AutoCloseable {
     @Override
     public void close() {
         world.close();
-        transports.forEach(QuicTransport::close);
+        transports.values().forEach(QuicTransport::close);
         links.close();
         loops.close();
     }

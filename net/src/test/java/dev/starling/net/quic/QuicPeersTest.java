@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,6 +52,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void both_sides_know_who_the_other_is_and_how_they_talk() {
         Connection connection = client.connect(server.addresses(), SOON);
         assertThat(connection.remote()).isEqualTo(server.peerId());
@@ -71,6 +73,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void megabytes_come_back_as_they_were_sent() throws Exception {
         server.handle("/echo", QuicPeersTest::echo);
         Connection connection = client.connect(server.addresses(), SOON);
@@ -87,6 +90,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void many_streams_of_one_connection_do_not_mix() throws InterruptedException {
         server.handle("/echo", QuicPeersTest::echo);
         Connection connection = client.connect(server.addresses(), SOON);
@@ -114,6 +118,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void what_was_written_before_the_peer_is_closed_arrives() throws Exception {
         CompletableFuture<byte[]> got = new CompletableFuture<>();
         server.handle("/take", stream -> {
@@ -130,6 +135,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void a_reset_reaches_the_other_side_and_ends_nothing_else() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CompletableFuture<PeerException> seen = new CompletableFuture<>();
@@ -166,6 +172,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void a_reader_that_stalls_holds_up_nobody_else() throws Exception {
         CountDownLatch released = new CountDownLatch(1);
         CompletableFuture<Integer> got = new CompletableFuture<>();
@@ -195,6 +202,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void a_protocol_that_nobody_speaks_is_refused() {
         Connection connection = client.connect(server.addresses(), SOON);
         assertThatExceptionOfType(PeerException.class)
@@ -203,6 +211,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void somebody_else_at_the_address_is_found_out() {
         Peer third = world.peer(options -> {});
         Multiaddr wrong =
@@ -215,6 +224,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void each_side_hears_why_a_connection_has_ended() throws Exception {
         CompletableFuture<ConnectionEvent.Closed> heard = new CompletableFuture<>();
         Peer listener = world.peer(options -> options.listen("/ip4/127.0.0.1/udp/0/quic-v1")
@@ -230,6 +240,7 @@ class QuicPeersTest {
     }
 
     @Test
+    @Tag("system")
     void who_listens_dials_from_there() {
         Peer other = world.peer(options -> options.listen("/ip4/127.0.0.1/udp/0/quic-v1"));
         Connection connection = other.connect(server.addresses(), SOON);

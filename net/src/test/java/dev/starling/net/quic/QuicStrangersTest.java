@@ -24,11 +24,13 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What somebody gets who has proven neither his address nor his name. */
 @Timeout(60)
+@Tag("system")
 class QuicStrangersTest {
     private static final int OTHER_VERSION = 0x1a2a3a4a;
 

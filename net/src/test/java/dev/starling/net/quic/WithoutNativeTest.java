@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where there is no native code for QUIC, or none may be loaded: a process of its own. */
+@Tag("system")
 class WithoutNativeTest {
     /** Listens on QUIC, then on TCP, and connects over that although QUIC addresses come first. */
     static final class Program {

@@ -8,6 +8,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,11 +131,7 @@ class FolderStoreTest {
             for (int i = 0; i < 64; i++) {
                 store.put(Packets.random(random));
             }
-            long began = System.nanoTime();
-            while (store.status().packets() < 64) {
-                assertThat(System.nanoTime() - began).isLessThan(20_000_000_000L);
-                Thread.onSpinWait();
-            }
+            Eventually.holds(() -> store.status().packets() >= 64);
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code evidence/system/crash/run} makes 200.
  */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("system")
 class KillTest {
     private static final int KILLS = Integer.getInteger("starling.kills", 6);
 

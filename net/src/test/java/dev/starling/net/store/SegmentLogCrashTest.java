@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * was acknowledged is there afterwards, nothing else than what was ever written comes back, and opening never fails.
  */
 class SegmentLogCrashTest {
-    private static final int SEEDS = Integer.getInteger("starling.seeds", 150);
+    private static final int SEEDS = Integer.getInteger("starling.seeds", Tier.seeds(150));
 
     /** One seed's log, the disk under it, and what must be true. */
     private static final class Life {

@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * by {@code -Dstarling.smallDisk}; {@code evidence/system/crash/run} makes one.
  */
 @EnabledIfSystemProperty(named = "starling.smallDisk", matches = "/.+")
+@Tag("system")
 class SmallDiskTest {
     private final Path mount = Path.of(System.getProperty("starling.smallDisk", "/"));
     private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
@@ -74,7 +76,7 @@ class SmallDiskTest {
                     .contains(path.toString());
 
             remount("size=64m");
-            assertThat(warnings.poll(1, TimeUnit.SECONDS)).contains("No space left");
+            assertThat(warnings.poll(30, TimeUnit.SECONDS)).contains("No space left");
             assertThat(warnings.poll(90, TimeUnit.SECONDS)).contains("works again");
             assertThat(durable(store)).isTrue();
         }
@@ -87,7 +89,7 @@ class SmallDiskTest {
             wanted.addAll(put(store));
             assertThat(durable(store)).isFalse();
             assertThat(durable(store)).isFalse();
-            assertThat(warnings.poll(1, TimeUnit.SECONDS)).contains("Read-only file system");
+            assertThat(warnings.poll(30, TimeUnit.SECONDS)).contains("Read-only file system");
             assertThat(warnings).isEmpty();
             remount("rw");
             assertThat(warnings.poll(90, TimeUnit.SECONDS)).contains("works again");

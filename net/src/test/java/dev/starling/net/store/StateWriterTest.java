@@ -7,6 +7,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
+import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -274,7 +275,7 @@ class StateWriterTest {
     /** Random lives: what was acknowledged is there after power failures, errors and full disks. */
     @Test
     void what_was_acknowledged_survives_over_many_seeds() {
-        for (long seed = 1; seed <= 60; seed++) {
+        for (long seed = 1; seed <= Tier.seeds(60); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             FaultyFolder disk = new FaultyFolder(random.split());
             FaultyFolder top = new FaultyFolder(random.split());

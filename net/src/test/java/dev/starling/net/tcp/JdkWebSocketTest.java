@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Our WebSocket listener as the JDK's own client sees it. */
@@ -149,6 +150,7 @@ class JdkWebSocketTest {
     }
 
     @Test
+    @Tag("system")
     void our_finish_is_a_close_that_the_client_answers() {
         Recorder listener = new Recorder();
         connect("/", listen(listener));
@@ -164,6 +166,7 @@ class JdkWebSocketTest {
     }
 
     @Test
+    @Tag("system")
     void text_is_answered_by_a_close_with_its_code() {
         Recorder listener = new Recorder();
         WebSocket socket = connect("/", listen(listener));
@@ -174,6 +177,7 @@ class JdkWebSocketTest {
     }
 
     @Test
+    @Tag("system")
     void an_abort_of_the_client_is_a_reset() {
         Recorder listener = new Recorder();
         WebSocket socket = connect("/", listen(listener));
@@ -184,6 +188,7 @@ class JdkWebSocketTest {
     }
 
     @Test
+    @Tag("system")
     void any_path_is_served_unless_the_address_names_one() {
         Recorder listener = new Recorder();
         connect("/behind/a/proxy?x=1", listen(listener));

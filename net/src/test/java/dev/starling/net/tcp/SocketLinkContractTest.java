@@ -5,8 +5,10 @@ import dev.starling.linktesting.LinkContract;
 import dev.starling.peer.link.LinkDriver;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of links, over all that this world has. */
+@Tag("system")
 final class SocketLinkContractTest {
     private abstract static class Sockets extends LinkContract {
         private final Ground ground;

@@ -4,8 +4,10 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.linktesting.LoopContract;
 import dev.starling.peer.link.LinkDriver;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of loops, on threads. */
+@Tag("system")
 final class SocketLoopTest extends LoopContract {
     private final Ground ground = new Ground(LinkOptions.DEFAULT);
 

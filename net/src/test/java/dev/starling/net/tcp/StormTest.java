@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Dials that are given up at any moment, and drivers closed in the middle: nothing stays behind. */
 @EnabledOnOs(OS.LINUX)
+@Tag("system")
 class StormTest {
     private static final int DIALS = 1000;
 

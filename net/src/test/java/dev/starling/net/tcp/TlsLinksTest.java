@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class TlsLinksTest {
     }
 
     @Test
+    @Tag("system")
     void a_certificate_that_nobody_trusts_or_for_another_name_is_refused_with_the_reason() {
         ground.loops.tls(WebTlsOptions.NONE.certificate(both, null));
         Listening listening = listen(new Recorder());
@@ -103,6 +105,7 @@ class TlsLinksTest {
     }
 
     @Test
+    @Tag("system")
     void a_name_that_cannot_be_one_is_a_failed_dial_and_no_defect() {
         ground.loops.tls(WebTlsOptions.NONE.certificate(both, null).trusted(certificate));
         Listening listening = listen(new Recorder());
@@ -114,6 +117,7 @@ class TlsLinksTest {
     }
 
     @Test
+    @Tag("system")
     void a_listener_without_tls_is_named_as_such() {
         Listening listening = links.listen(Multiaddr.parse("/ip4/127.0.0.1/tcp/0/ws"), new Recorder().acceptor());
         assertThat(dialFails(at(listening, "/wss"))).contains("does not speak TLS");
@@ -121,6 +125,7 @@ class TlsLinksTest {
 
     /** As multistream-select does when it reads a ClientHello. */
     @Test
+    @Tag("system")
     void a_listener_that_closes_at_the_first_bytes_of_tls_may_not_speak_it() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Thread.startVirtualThread(() -> {
@@ -137,6 +142,7 @@ class TlsLinksTest {
     }
 
     @Test
+    @Tag("system")
     void bytes_that_are_no_tls_end_the_connection_and_are_no_defect() throws IOException {
         ground.loops.tls(WebTlsOptions.NONE.certificate(both, null));
         Listening listening = listen(new Recorder());
@@ -153,6 +159,7 @@ class TlsLinksTest {
     }
 
     @Test
+    @Tag("system")
     void what_is_wrong_with_the_files_is_said_when_listening_begins() throws IOException {
         Path other = Files.writeString(
                 folder.resolve("ec.pem"), "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n");

@@ -15,10 +15,12 @@ import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A certificate that is renewed while its host runs, as those of most authorities are every few weeks. */
+@Tag("system")
 class WebTlsTest {
     @TempDir
     private Path folder;

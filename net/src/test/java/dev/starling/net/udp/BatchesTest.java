@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Nobody can tell whether datagrams were sent in batches. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(60)
+@Tag("system")
 class BatchesTest {
     private static final Endpoint HERE = new Endpoint(IpAddress.LOOPBACK, 0);
     private static final int[] LENGTHS = {0, 1, 40, 500, 501, 1100};

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import java.net.SocketException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ class BindProblemTest {
     }
 
     @Test
+    @Tag("system")
     void a_port_in_use_is_named_with_what_to_do() {
         try (TestLoop first = TestLoop.echo()) {
             assertThat(refusal(first.endpoint()))
@@ -30,6 +32,7 @@ class BindProblemTest {
     }
 
     @Test
+    @Tag("system")
     void an_address_of_another_machine_is_named_with_what_to_do() {
         assertThat(refusal(Endpoint.parse("192.0.2.77:0")))
                 .hasMessageContaining("192.0.2.77:0")
@@ -47,6 +50,7 @@ class BindProblemTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("system")
     void a_refused_bind_leaves_no_descriptor_behind() {
         try (TestLoop first = TestLoop.echo()) {
             refusal(first.endpoint());

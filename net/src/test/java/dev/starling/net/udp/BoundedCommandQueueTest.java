@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.DatagramInput;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class BoundedCommandQueueTest {
     @Test
     void commands_beyond_the_limit_are_refused_and_counted_and_the_others_keep_their_order()

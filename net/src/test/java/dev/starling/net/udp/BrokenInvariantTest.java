@@ -7,8 +7,10 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class BrokenInvariantTest {
     private static Throwable failureOf(TestLoop loop) throws InterruptedException {
         Throwable failure = loop.failures.poll(20, TimeUnit.SECONDS);

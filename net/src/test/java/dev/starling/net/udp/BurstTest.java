@@ -7,6 +7,7 @@ import dev.starling.core.Endpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ class BurstTest {
     private static final int BURST = 50_000;
 
     @Test
+    @Tag("system")
     void of_a_burst_each_datagram_is_received_or_counted_as_dropped() throws Exception {
         assertThat(Files.exists(Path.of("/proc/self/net/udp"))).isTrue();
         CountDownLatch goOn = new CountDownLatch(1);

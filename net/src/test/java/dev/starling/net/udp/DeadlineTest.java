@@ -7,8 +7,10 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class DeadlineTest {
     private static final long MS = 1_000_000;
 

@@ -1,13 +1,17 @@
 package dev.starling.net.udp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
+import dev.starling.testing.Eventually;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class FurtherSocketsTest {
     /** Commands: "open N", "close N", "send N PORT". Tells what comes in. */
     private static void obey(DatagramInput<String> input, dev.starling.core.Env<? super DatagramOutput<String>> env) {
@@ -53,17 +57,10 @@ class FurtherSocketsTest {
     }
 
     /** The selector lets go of a closed channel in one of its next rounds. */
-    private static UdpSocket bindOnceFree(int port) throws Exception {
-        for (int round = 0; ; round++) {
-            try {
-                return UdpSocket.bind(0, Endpoint.parse("127.0.0.1:" + port), 4096);
-            } catch (java.io.IOException stillHeld) {
-                if (round == 200) {
-                    throw stillHeld;
-                }
-                Thread.sleep(10);
-            }
-        }
+    private static void awaitFree(int port) {
+        Endpoint endpoint = Endpoint.parse("127.0.0.1:" + port);
+        Eventually.passes(() -> assertThatNoException()
+                .isThrownBy(() -> UdpSocket.bind(0, endpoint, 4096).channel().close()));
     }
 
     @Test
@@ -75,7 +72,7 @@ class FurtherSocketsTest {
             loop.loop.command("send 7 " + port);
             loop.settle();
             loop.settle();
-            bindOnceFree(port).channel().close();
+            awaitFree(port);
             assertThat(loop.count(Count.SEND_NO_SOCKET)).isEqualTo(1);
 
             loop.loop.command("open 7");

@@ -10,8 +10,10 @@ import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class Ipv6Test {
     @Test
     void a_peer_on_the_ipv6_loopback_hears_itself() throws InterruptedException {

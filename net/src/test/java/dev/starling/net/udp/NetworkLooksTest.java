@@ -11,9 +11,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever wants to know the machine's networks is told at once and after each look, and all together cost one look. */
+@Tag("system")
 class NetworkLooksTest {
     private static final long SOON_NS = 10_000_000L;
 

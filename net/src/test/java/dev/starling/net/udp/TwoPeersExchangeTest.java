@@ -6,6 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TwoPeersExchangeTest {
@@ -33,6 +34,7 @@ class TwoPeersExchangeTest {
     }
 
     @Test
+    @Tag("system")
     void the_machine_learns_of_the_main_and_the_probe_socket_before_anything_else() throws InterruptedException {
         TestLoop loop = new TestLoop();
         loop.loop.command("early");
@@ -53,6 +55,7 @@ class TwoPeersExchangeTest {
     }
 
     @Test
+    @Tag("system")
     void outputs_are_performed_in_order_after_the_machine_has_returned() throws InterruptedException {
         StringBuilder log = new StringBuilder();
         try (TestLoop loop = new TestLoop()) {
@@ -78,6 +81,7 @@ class TwoPeersExchangeTest {
     }
 
     @Test
+    @Tag("system")
     void an_environment_kept_beyond_its_input_refuses_outputs() throws InterruptedException {
         try (TestLoop loop = new TestLoop()) {
             java.util.concurrent.atomic.AtomicReference<dev.starling.core.Env<? super DatagramOutput<String>>> kept =

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the pages of strangers, and programs without the token, try on a local page and its API. */
 @Timeout(60)
+@Tag("system")
 final class LocalServerAttackTest {
     /** Shorter than what is served with, so that the test is as well. */
     private static final int REQUEST_SECONDS_MAX = 1;

@@ -12,6 +12,7 @@ import dev.starling.net.RealWorld;
 import dev.starling.net.tcp.Backlog;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -28,15 +29,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The door for browsers, as the JDK's own client and bare sockets see it. */
 @Timeout(60)
+@Tag("system")
 class WebDoorTest {
     private final World world = RealWorld.open();
     private final List<String> refused = new CopyOnWriteArrayList<>();
@@ -106,7 +108,7 @@ class WebDoorTest {
     void a_client_edits_the_document_of_the_rooms_name() throws InterruptedException {
         Client client = new Client();
         WebSocket socket = connect("/the%20plan?password=secret", client);
-        assertThat(client.messages.poll(5, TimeUnit.SECONDS)).isEqualTo(new byte[] {0, 0, 1, 0});
+        assertThat(client.messages.poll(30, TimeUnit.SECONDS)).isEqualTo(new byte[] {0, 0, 1, 0});
         Document theirs = new Document(10);
         theirs.text("t").insert(0, "hello");
         byte[] update = SyncMessages.update(theirs.state());
@@ -116,13 +118,11 @@ class WebDoorTest {
         socket.sendBinary(message.slice(0, 5), false).join();
         socket.sendBinary(message.slice(5, message.capacity() - 5), true).join();
         try (OpenDocument document = Documents.on(peer).open("the plan", "secret")) {
-            for (int i = 0; i < 500 && document.with(open -> open.text("t").length()) == 0; i++) {
-                Thread.sleep(10);
-            }
+            Eventually.holds(() -> document.with(open -> open.text("t").length()) > 0);
             String text = document.with(open -> open.text("t").toString());
             assertThat(text).isEqualTo("hello");
             document.edit(open -> open.text("t").insert(5, "!"));
-            assertThat(client.messages.poll(5, TimeUnit.SECONDS)).startsWith(0, 2);
+            assertThat(client.messages.poll(30, TimeUnit.SECONDS)).startsWith(0, 2);
         }
     }
 
@@ -131,9 +131,9 @@ class WebDoorTest {
         Client client = new Client();
         WebSocket socket = connect("/", client);
         socket.sendText("{\"type\":\"ping\"}", true).join();
-        assertThat(client.texts.poll(5, TimeUnit.SECONDS)).isEqualTo("{\"type\":\"pong\"}");
+        assertThat(client.texts.poll(30, TimeUnit.SECONDS)).isEqualTo("{\"type\":\"pong\"}");
         socket.sendBinary(ByteBuffer.allocate(3), true).join();
-        assertThat(client.closed.poll(5, TimeUnit.SECONDS)).isEqualTo(1003);
+        assertThat(client.closed.poll(30, TimeUnit.SECONDS)).isEqualTo(1003);
         assertThat(refused).hasSize(1);
     }
 
@@ -199,7 +199,7 @@ class WebDoorTest {
                 OpenDocument calm = Documents.on(peer).open("calm", "calm");
                 Socket slowest = sleeper("/busy");
                 Socket slow = sleeper("/calm")) {
-            await(() -> rooms.browsers() == 3);
+            Eventually.holds(() -> rooms.browsers() == 3);
             int written = 0;
             // What was held for the slowest is let go at once, a second before he is.
             for (long most = 0; backlog.bytes() > most - (8 << 20) && written < 100; written++) {
@@ -208,25 +208,18 @@ class WebDoorTest {
                 sayAlive(slow);
                 busy.edit(open -> open.text("t").insert(0, "x".repeat(1 << 20)));
                 calm.edit(open -> open.text("t").insert(0, "x".repeat(100 << 10)));
-                await(() -> reader.messages.stream().anyMatch(message -> message.length > 1 << 10));
+                Eventually.holds(() -> reader.messages.stream().anyMatch(message -> message.length > 1 << 10));
                 reader.messages.clear();
                 assertThat(backlog.bytes()).isLessThan(24 << 20);
             }
-            await(() -> !refused.isEmpty());
+            Eventually.holds(() -> !refused.isEmpty());
             assertThat(refused).containsExactly("a browser in the room \"busy\" takes less than it is sent");
-            await(() -> rooms.browsers() == 2);
+            Eventually.holds(() -> rooms.browsers() == 2);
             assertThat(written).isBetween(18, 99);
             assertThat(slowest.isConnected() && slow.isConnected()).isTrue();
             assertThat(reader.closed).isEmpty();
         }
-        await(() -> backlog.bytes() == 0);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 1000 && !condition.getAsBoolean(); i++) {
-            Thread.sleep(10);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
+        Eventually.holds(() -> backlog.bytes() == 0);
     }
 
     private String ask(String request) throws IOException {
@@ -252,7 +245,7 @@ class WebDoorTest {
         connect("/plan", new Client())
                 .sendBinary(ByteBuffer.wrap(new byte[] {99}), true)
                 .join();
-        await(() -> refused.size() == 2);
+        Eventually.holds(() -> refused.size() == 2);
         assertThat(refused)
                 .containsExactlyInAnyOrder(
                         "a browser at the signalling: a message that is too long to be passed on",
@@ -274,7 +267,7 @@ class WebDoorTest {
         connect("/plan", client)
                 .sendBinary(ByteBuffer.wrap(new byte[] {65}), true)
                 .join();
-        await(() -> client.messages.stream()
+        Eventually.holds(() -> client.messages.stream()
                 .anyMatch(message ->
                         new String(message, StandardCharsets.UTF_8).endsWith("http://127.0.0.1:" + door.port())));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.testing.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -13,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,7 @@ class FarewellTest {
     }
 
     @Test
+    @Tag("system")
     void a_handler_that_waits_for_more_does_not_hold_up_the_end_and_its_answer_arrives() {
         two.handle("/answer/1", stream -> {
             stream.write(new byte[MUCH / 20]);
@@ -99,9 +102,7 @@ class FarewellTest {
         two.handle("/parts/1", stream -> {
             stream.write(new byte[1000]);
             closing.await();
-            while (((HostedStream) stream).isClosing() == false) {
-                Thread.sleep(1);
-            }
+            Eventually.holds(((HostedStream) stream)::isClosing);
             stream.write(new byte[1000]);
         });
         Stream stream = connect().open("/parts/1");

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -101,6 +102,7 @@ class ResourcesOfHostTest {
     }
 
     @Test
+    @Tag("system")
     void a_peer_has_no_more_connections_than_its_share() {
         StreamHost host = net.host(1, o -> o.resources(limits -> limits.peer(connections(1, 1))));
         StreamHost other = net.host(2);

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -67,6 +68,7 @@ class SharedConnectionTest {
     }
 
     @Test
+    @Tag("system")
     void more_requests_than_streams_may_be_open_are_all_answered() throws InterruptedException {
         AtomicInteger served = new AtomicInteger();
         CountDownLatch full = new CountDownLatch(256);
@@ -171,6 +173,7 @@ class SharedConnectionTest {
     }
 
     @Test
+    @Tag("system")
     void a_push_that_was_refused_is_made_again() {
         AtomicInteger asked = new AtomicInteger();
         ConcurrentLinkedQueue<List<String>> heard = new ConcurrentLinkedQueue<>();
@@ -190,6 +193,7 @@ class SharedConnectionTest {
 
     /** As long as there is credit, a piece lies whole between those of others. */
     @Test
+    @Tag("system")
     void large_pieces_of_two_writers_do_not_mix() throws InterruptedException {
         two.handle("/sink/1", stream -> {
             byte[] all = stream.readAll(1 << 20);

@@ -9,6 +9,7 @@ import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.testing.Eventually;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -258,13 +259,9 @@ class StreamHostTest {
         pushed.await();
     }
 
-    private static <T> T await(java.util.function.Supplier<T> value) throws InterruptedException {
-        T found = value.get();
-        while (found == null) {
-            Thread.sleep(1);
-            found = value.get();
-        }
-        return found;
+    private static <T> T await(java.util.function.Supplier<T> value) {
+        Eventually.holds(() -> value.get() != null);
+        return value.get();
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** BEP 5 among many nodes, in virtual time. */
@@ -53,6 +54,7 @@ class DhtTest {
     }
 
     @Test
+    @Tag("slow")
     void who_takes_part_in_a_swarm_is_found_among_two_hundred() {
         List<DhtNews> news = new ArrayList<>();
         List<DatagramRun<DhtWish>> nodes = new ArrayList<>();

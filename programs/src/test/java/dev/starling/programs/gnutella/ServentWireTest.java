@@ -12,11 +12,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a stranger with a plain socket sees of a servent. */
 @Timeout(60)
+@Tag("system")
 class ServentWireTest {
     /** Guid, type PING, TTL 1, no hops, nothing behind. */
     private static final byte[] PING = new byte[23];

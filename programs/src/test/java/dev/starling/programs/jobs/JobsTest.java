@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -179,6 +180,7 @@ class JobsTest {
     }
 
     @Test
+    @Tag("system")
     void volunteers_compute_and_who_lies_is_caught() {
         try (World world = RealWorld.open()) {
             helped(world);
@@ -193,6 +195,7 @@ class JobsTest {
     }
 
     @Test
+    @Tag("system")
     void alone_it_is_done_as_well() {
         try (World world = RealWorld.open()) {
             Numbers numbers = new Numbers(50);

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -176,6 +177,7 @@ class StrangersAtWorkTest {
     }
 
     @Test
+    @Tag("slow")
     void inputs_without_end_are_given_back_and_not_kept() {
         Peer boss = peer();
         List<WorkMessage> heard = new CopyOnWriteArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.tables.TokenBucket;
+import dev.starling.testing.Tier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -101,7 +102,7 @@ final class SendQueuePropertyTest {
 
     @Test
     void every_datagram_is_sent_once_or_counted_as_dropped_and_order_is_kept() {
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Tier.seeds(40); seed++) {
             Run run = new Run(seed);
             run.play();
             Map<String, Integer> last = new LinkedHashMap<>();
@@ -125,7 +126,7 @@ final class SendQueuePropertyTest {
 
     @Test
     void no_rate_is_exceeded_in_any_window() {
-        for (int seed = 100; seed < 130; seed++) {
+        for (int seed = 100; seed < 100 + Tier.seeds(30); seed++) {
             Run run = new Run(seed);
             run.play();
             within(run.left, run.perSecond, SendQueue.BURST, "seed " + seed + " in all");
@@ -151,7 +152,7 @@ final class SendQueuePropertyTest {
 
     @Test
     void the_rate_is_used_up_while_something_may_go() {
-        for (int seed = 0; seed < 20; seed++) {
+        for (int seed = 0; seed < Tier.seeds(20); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int perSecond = 100 + random.nextInt(5000);
             SendQueue queue = new SendQueue(SendQueueTest.limits(4000, perSecond, perSecond));

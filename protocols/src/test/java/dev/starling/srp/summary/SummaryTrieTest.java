@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ final class SummaryTrieTest {
 
     @Test
     void adding_and_removing_agree_with_a_naive_summary_over_sorted_ids() {
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Tier.seeds(40); seed++) {
             agreesWithNaive(seed);
         }
     }

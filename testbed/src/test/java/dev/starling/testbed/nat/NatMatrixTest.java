@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ class NatMatrixTest {
 
     @ParameterizedTest
     @EnumSource(NatKind.class)
+    @Tag("slow")
     void streams_reach_everybody_and_directly_wherever_a_port_can_be_known(NatKind caller) {
         for (NatKind called : List.of(NatKind.OPEN, NatKind.PRC, NatKind.SYM, NatKind.FW, NatKind.BLOCKED)) {
             NatPair.Outcome outcome = NatPair.run(Transport.TCP, caller, called, ONE_WAY, 3);

@@ -2,8 +2,10 @@ package dev.starling.testbed.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class NatMixTest {
     @Test
     void of_ten_homes_all_connect_and_only_the_three_hard_ones_keep_the_relay_among_themselves() {

@@ -3,6 +3,7 @@ package dev.starling.testbed.overlay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is put side by side: the same message through different overlays. */
@@ -14,6 +15,7 @@ class OneMessageTest {
     }
 
     @Test
+    @Tag("slow")
     void both_reach_everybody_and_the_tree_tells_fewer_who_know_it() {
         OverlayPicture gossip = OneMessage.through(OverlayKind.GOSSIP, PEERS, 1);
         OverlayPicture tree = OneMessage.through(OverlayKind.PLUMTREE, PEERS, 1);

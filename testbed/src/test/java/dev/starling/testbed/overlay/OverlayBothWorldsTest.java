@@ -9,12 +9,14 @@ import dev.starling.testbed.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whom a message, or a search, reaches does not depend on the world. */
 @Timeout(120)
+@Tag("system")
 class OverlayBothWorldsTest {
     private static final int PEERS = 12;
     /** Neighbours find each other again by the clock, however many rounds a busy machine has in that time. */

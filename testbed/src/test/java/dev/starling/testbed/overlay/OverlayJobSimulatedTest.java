@@ -9,6 +9,7 @@ import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ class OverlayJobSimulatedTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "KADEMLIA", "GNUTELLA"})
+    @Tag("slow")
     void equal_seeds_give_equal_rounds(OverlayKind kind) {
         assertThat(run(settings(kind), "30%", 1)).isEqualTo(run(settings(kind), "30%", 1));
     }

@@ -15,6 +15,7 @@ import dev.starling.testbed.observe.ObservationLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class ReplayTest {
 
     @ParameterizedTest
     @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
     void a_replay_does_exactly_the_same(MainJob.Transport transport) {
         Recording recording = Recording.parse(record(transport));
         assertThat(recording.controls()).hasSize(10);

@@ -7,11 +7,13 @@ import dev.starling.testbed.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The experiments in small; {@code starling simulate srp-claims} runs them at their sizes. */
 class ClaimsTest {
     @Test
+    @Tag("slow")
     void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
         List<Figure> told = new ArrayList<>();
         Claims.Plan plan = new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 48, 1, 1);
@@ -34,6 +36,7 @@ class ClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void on_slow_lines_a_large_message_arrives_with_little_overflow_and_a_word_passes_it() {
         LargeMessage.Result result = LargeMessage.run(6, /* slow= */ true, 1);
         assertThat(result.reached()).isEqualTo(1);
@@ -50,6 +53,7 @@ class ClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void who_comes_a_day_after_the_publisher_has_left_finds_what_was_to_last_and_nothing_else() {
         Absence.Day day = Absence.run(24, 6, 0, 1);
         assertThat(day.found()).isEqualTo(6);

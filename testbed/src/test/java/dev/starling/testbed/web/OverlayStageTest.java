@@ -18,11 +18,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An overlay takes the place of a testbed on its page, and gives it back. */
 @Timeout(120)
+@Tag("system")
 final class OverlayStageTest {
     private static String get(Bed bed, String path) throws IOException, InterruptedException {
         String[] address = bed.page().url().split("/#token=", 2);

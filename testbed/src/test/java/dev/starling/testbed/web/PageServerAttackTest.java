@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The testbed's own page and API under attack, over raw HTTP; what every local server here withstands is in {@code LocalServerAttackTest}. */
 @Timeout(60)
+@Tag("system")
 final class PageServerAttackTest {
     private static Bed bed;
 
