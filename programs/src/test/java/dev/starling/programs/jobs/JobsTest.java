@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Peers that compute for one of them, in both worlds; what they run is made up. */
-@Timeout(60)
+@Timeout(120)
 class JobsTest {
     private static final byte[] PROGRAM = {1, 2, 3};
 
@@ -143,9 +144,26 @@ class JobsTest {
                 .anyMatch(said -> said.accepted().orElse(false));
     }
 
+    /** Holds back every result until all five workers have a unit, so that the job cannot end before a slow worker has joined. */
+    private record StartingLine(World world, Set<String> started) {
+        Squares worker(String name, Duration takes, IntUnaryOperator answer) {
+            return new Squares(world, takes, number -> {
+                started.add(name);
+                while (started.size() < 5) {
+                    world.sleep(Duration.ofMillis(5));
+                }
+                return answer.applyAsInt(number);
+            });
+        }
+
+        Squares honest(String name) {
+            return worker(name, Duration.ofMillis(20), number -> number * number);
+        }
+    }
+
     private static void helped(World world) {
         Peer boss = peer(world, List.of());
-        Squares honest = new Squares(world, Duration.ofMillis(20), number -> number * number);
+        StartingLine line = new StartingLine(world, ConcurrentHashMap.newKeySet());
         // Who asked before the job had begun would pause for longer than it takes.
         List<Peer> lent = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -153,19 +171,20 @@ class JobsTest {
             lent.getLast().connect(boss.addresses(), Duration.ofSeconds(20));
         }
         Numbers numbers = new Numbers(300);
-        Jobs jobs = Jobs.on(boss, honest);
+        Jobs jobs = Jobs.on(boss, line.honest("owner"));
         Job job = jobs.submit(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 1));
         List<Volunteer> volunteers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
+            Squares honest = line.honest("volunteer " + i);
             volunteers.add(Volunteer.on(
                     lent.get(i), honest, new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)), news -> {}));
         }
         Volunteer liar = Volunteer.on(
                 lent.getLast(),
-                new Squares(world, Duration.ofMillis(5), number -> 7),
+                line.worker("liar", Duration.ofMillis(5), number -> 7),
                 new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
                 news -> {});
-        assertThat(job.await(Duration.ofSeconds(40))).as("%s", job.status()).isTrue();
+        assertThat(job.await(Duration.ofSeconds(90))).as("%s", job.status()).isTrue();
         numbers.areRight();
         seen(job, world);
         assertThat(numbers.caught).hasSize(1);
