@@ -11,6 +11,7 @@ import dev.starling.cli.frame.WebFiles;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
+import dev.starling.net.RealWorld;
 import dev.starling.peer.World;
 import dev.starling.testing.Eventually;
 import dev.starling.transfer.Mailboxes;
@@ -211,20 +212,24 @@ public final class Cli {
         }
     }
 
+    private static World withLocalDns(World real) {
+        return ((RealWorld) real).nameServers(List.of(EmptyNameServer.ENDPOINT));
+    }
+
     private Shell shell() {
         return new Shell(in, stdout, err, environment, terminal, terminal, new Worlds() {
             private final RealWorlds real = new RealWorlds();
 
             @Override
             public World open(Consumer<String> problems) {
-                return world.orElseGet(() -> real.open(problems));
+                return world.orElseGet(() -> withLocalDns(real.open(problems)));
             }
 
             @Override
             public World open(Consumer<String> toTell, Runnable toEnd, WebFiles files) {
                 failed = toTell;
                 broken = toEnd;
-                return real.open(toTell, toEnd, files);
+                return withLocalDns(real.open(toTell, toEnd, files));
             }
 
             @Override

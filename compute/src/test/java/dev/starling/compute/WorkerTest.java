@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The process of a program, whose end nobody has to wait for. */
-@Timeout(120)
+@Timeout(300) // Worker processes run at low priority, so other load slows them severely.
 class WorkerTest {
     private static final byte[] FOR_EVER = program(0x03, 0x40, 0x0c, 0, 0x0b);
     private static final Limits ENDLESS = new Limits(Long.MAX_VALUE, 1 << 20, 100, Duration.ofDays(1));

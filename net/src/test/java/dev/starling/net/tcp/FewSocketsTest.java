@@ -32,6 +32,8 @@ class FewSocketsTest {
                         "-XX:-MaxFDLimit",
                         "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
+                        // Otherwise Netty prints a warning on a machine that has only loopback.
+                        "-Dio.netty.machineId=02:00:00:00:00:01",
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         FewSockets.class.getName(),
