@@ -32,6 +32,7 @@ class HostsExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void another_seed_or_another_handshake_gives_another_trace() {
         HostsExperiment.Run noise = run(20, "noise", 1);
         HostsExperiment.Run tls = run(20, "tls", 1);

@@ -93,6 +93,7 @@ class SnapshotOfJobTest {
     }
 
     @Test
+    @Tag("slow")
     void packets_that_get_lost_and_overtake_each_other_give_snapshots_as_well() {
         try (World world = SimulatedWorld.seeded(3).loss(0.05);
                 MainJob job = MainJob.of(world, settings(world, Transport.UDP, 8, "ring"), Progress.NONE)) {

@@ -35,6 +35,7 @@ class SrpExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void with_anti_entropy_everybody_is_reached() {
         SrpExperiment.Run run = SrpExperiment.run(settings(true), 1);
         System.out.println(run);

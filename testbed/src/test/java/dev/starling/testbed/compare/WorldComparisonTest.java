@@ -10,6 +10,7 @@ import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.Topology;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -40,6 +41,7 @@ class WorldComparisonTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UDP", "TCP"})
+    @Tag("slow")
     void what_the_machine_adds_is_measured_and_added_to_the_simulated_network(Transport transport) {
         WorldComparison comparison = comparison(transport, Duration.ofMillis(15));
         assertThat(comparison.addedMsP50()).isBetween(14.9, 15.1);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ class LiveTestbedTest {
 
     @ParameterizedTest
     @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
     void after_a_long_partition_all_links_and_all_channels_are_back(MainJob.Transport transport) {
         with(transport, (world, testbed) -> {
             obey(testbed, "partition 0-2 | 3-5");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.nat.NatPair.Transport;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the figures are made of. */
@@ -19,6 +20,7 @@ class NatAimsTest {
     }
 
     @Test
+    @Tag("slow")
     void the_probes_of_both_sides_are_counted() {
         assertThat(NatPair.run(Transport.QUIC, NatKind.SYM, NatKind.PRC, ONE_WAY, 1)
                         .probes())

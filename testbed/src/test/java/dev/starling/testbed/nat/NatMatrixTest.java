@@ -62,6 +62,7 @@ class NatMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void packets_pass_a_hard_nat_whichever_side_asks() {
         NatMatrix matrix = NatMatrix.run(
                 Transport.SRP, List.of(Router.of(NatKind.PRC), Router.of(NatKind.SYM)), ONE_WAY, 1, 12, Progress.NONE);

@@ -10,6 +10,7 @@ import dev.starling.testbed.overlay.OverlayPicture.Step;
 import dev.starling.testbed.overlay.OverlayPicture.Walk;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class OverlaySceneTest {
     }
 
     @Test
+    @Tag("slow")
     void a_round_of_lookups_takes_as_long_as_the_slowest() {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
                 OverlayJob job = job(world, OverlayKind.KADEMLIA)) {

@@ -6,9 +6,11 @@ import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.overlay.OverlayRound;
+import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each scenario that comes with Starling does in virtual time what it says. */
 class ScenarioLibraryTest {
     static Stream<String> names() {
-        return ScenarioLibrary.NAMES.stream();
+        return ScenarioLibrary.NAMES.stream().limit(Tier.count(5, ScenarioLibrary.NAMES.size()));
     }
 
     @ParameterizedTest
@@ -58,6 +60,7 @@ class ScenarioLibraryTest {
 
     @ParameterizedTest
     @MethodSource("overlays")
+    @Tag("slow")
     void a_scenario_of_an_overlay_holds(String name) {
         OverlayScenario scenario =
                 OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());

@@ -25,6 +25,7 @@ class ClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void peers_that_know_two_of_several_seeds_are_one_network() {
         Town town = new Town(1, SrpConfig.DEFAULT, 6);
         town.populate(48);

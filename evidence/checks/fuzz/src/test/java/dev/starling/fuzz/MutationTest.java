@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.testing.Seeds;
+import dev.starling.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damaged inputs; {@code -Dstarling.seeds=10000} damages more of them. */
 final class MutationTest {
-    private static final int INPUTS_A_SEED = 100;
+    private static final int INPUTS_A_SEED = Tier.count(40, 100);
 
     @Seeds(10)
     void damaged_inputs_keep_their_promises(RandomGenerator random) {
