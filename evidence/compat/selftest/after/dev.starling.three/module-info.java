@@ -1,0 +1,3 @@
+module dev.starling.three {
+    exports dev.starling.stranded;
+}

@@ -1,0 +1,3 @@
+package dev.starling.moved;
+
+public interface Moved {}

@@ -1,0 +1,3 @@
+module dev.starling.two {
+    exports dev.starling.moved;
+}

@@ -1,0 +1,3 @@
+package dev.starling.stranded;
+
+public interface Stranded {}

@@ -1,0 +1,5 @@
+module dev.starling.one {
+    exports dev.starling.one;
+    exports dev.starling.moved;
+    exports dev.starling.stranded;
+}
