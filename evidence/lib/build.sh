@@ -63,6 +63,8 @@ run_driver() {
 # A script may set MAVEN_WRAPPER to a command that starts Maven.
 MAVEN_WRAPPER=(env)
 maven() {
+  # Some Maven versions write a colour reset without a newline even in batch mode, which would prefix the next result line.
   # shellcheck disable=SC2086 # several arguments in one variable
-  (cd "$ROOT" && exec "${MAVEN_WRAPPER[@]}" mvn -B -ntp -q ${MVN_ARGS:-} "$@")
+  (cd "$ROOT" && exec "${MAVEN_WRAPPER[@]}" mvn -B -ntp -q ${MVN_ARGS:-} "$@") 2>&1 | sed $'s/\e\\[0m//g'
+  return "${PIPESTATUS[0]}"
 }
