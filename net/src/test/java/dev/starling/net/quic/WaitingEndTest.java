@@ -51,7 +51,7 @@ class WaitingEndTest {
                 server.connections().getFirst().identified().await(SOON);
                 // The stimulus: a quiet connection. A late acknowledgement would wake the stream and could not fail the
                 // test.
-                Thread.sleep(250);
+                Thread.sleep(1000);
                 for (int i = 0; i < DIALS; i++) {
                     dialUnanswered(client);
                 }
