@@ -219,6 +219,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void half_of_the_network_dies_and_the_other_half_finds_each_other() {
         town.run(60);
         for (int i = 0; i < PEERS; i += 2) {

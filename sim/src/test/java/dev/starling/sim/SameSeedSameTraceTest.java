@@ -129,6 +129,7 @@ class SameSeedSameTraceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_seed_gives_one_world_of_peers_in_this_jvm() {
         String first = runPeers(1);
         assertThat(runPeers(1)).isEqualTo(first);

@@ -429,6 +429,7 @@ class TransfersTest {
     /** On the fast line the first has everything before the last has come. */
     @ParameterizedTest
     @ValueSource(ints = {5_000_000, 1_000_000_000})
+    @Tag("slow")
     void many_receivers_pass_pieces_on_to_each_other(int bandwidth) {
         Film film = new Film();
         int receivers = 4;

@@ -6,6 +6,7 @@ import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class LinksOfTopologyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_snapshot_has_the_time_for_a_long_line() {
         MainJob.Settings settings = new MainJob.Settings(
                 MainJob.Transport.TCP, 46, Topology.parse("line"), "0.0.0.0", 1, Duration.ofSeconds(30));

@@ -41,6 +41,7 @@ class SimulateOverlaysTest {
             reputation --trust eigentrust --cycles 3 | rubbish rubbishFirst polluterTrust messages
             anonymity --spread dandelion --messages 5 | precision predicted seen ticks messages
             """)
+    @Tag("slow")
     void each_run_and_the_summary_have_the_numbers_by_name(String command, String names) {
         List<Map<String, Object>> lines = json("simulate " + command + " --peers 200 --runs 3 --json");
         assertThat(lines).hasSize(4);

@@ -117,6 +117,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_run_that_records_some_of_its_traces_replays_exactly() {
         String file = folder.resolve("run.jsonl").toString();
         new Cli()
@@ -164,6 +165,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_recorded_scenario_replays_exactly() {
         Path file = folder.resolve("run.jsonl");
         Result recorded =

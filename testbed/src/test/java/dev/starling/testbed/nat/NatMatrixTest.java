@@ -73,6 +73,7 @@ class NatMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void tcp_and_quic_together_reach_nobody_less() {
         List<Router> kinds = List.of(Router.of(NatKind.PRCR), Router.of(NatKind.PRC), Router.of(NatKind.BLOCKED));
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);

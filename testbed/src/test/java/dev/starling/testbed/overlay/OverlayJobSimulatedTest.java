@@ -111,6 +111,7 @@ class OverlayJobSimulatedTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KADEMLIA", "GOSSIPSUB"})
+    @Tag("slow")
     void nobody_is_reached_beyond_a_partition_until_it_is_over(OverlayKind kind) {
         OverlaySettings settings = settings(kind);
         try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
@@ -128,6 +129,7 @@ class OverlayJobSimulatedTest {
     }
 
     @Test
+    @Tag("slow")
     void what_hostile_members_hide_may_die_with_who_provides_it() {
         OverlaySettings settings = settings(OverlayKind.KADEMLIA);
         try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());

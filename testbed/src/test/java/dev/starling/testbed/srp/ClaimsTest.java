@@ -62,6 +62,7 @@ class ClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void claiming_others_ids_and_forging_addresses_gain_attackers_nothing() {
         for (Attack attack : List.of(Attack.TAKEOVER, Attack.SPOOFING)) {
             Siege.Result result = Siege.run(attack, 12, 0.3, 1);
