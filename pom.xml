@@ -75,9 +75,11 @@
     <errorprone.tests>-XepCompilingTestOnlyCode -Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ByteBufferBackingArray:OFF -Xep:CanonicalDuration:OFF -Xep:ClassCanBeStatic:OFF -Xep:ClosingStandardOutputStreams:OFF -Xep:DefaultCharset:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineFormatString:OFF -Xep:InputStreamSlowMultibyteRead:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:LongDoubleConversion:OFF -Xep:NonApiType:OFF -Xep:ObjectToString:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:ShortCircuitBoolean:OFF -Xep:ThreadPriorityCheck:OFF -Xep:UnnecessaryParentheses:OFF -Xep:VoidUsed:OFF -Xep:WaitNotInLoop:OFF</errorprone.tests>
     <chicory.version>1.7.5</chicory.version>
     <surefire.args>-Xmx1g</surefire.args>
-    <!-- Two where tests only compute. Where they wait for real sockets, a second process would make them late. -->
+    <!-- The fast tier's JVMs end before the optimizing compiler pays off. -->
+    <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.tuning>
+    <!-- Test JVMs per module. Modules whose tests only compute set two; tests on real sockets would be delayed by a second. -->
     <surefire.forks>1</surefire.forks>
-    <!-- The test tier (CONTRIBUTING.md). The profiles system-tests and all-tests change these three. -->
+    <!-- The test tier (CONTRIBUTING.md). The profiles system-tests and all-tests change these. -->
     <starling.test.tier>fast</starling.test.tier>
     <groups/>
     <excludedGroups>system,slow</excludedGroups>
@@ -377,7 +379,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${surefire.args}</argLine>
+          <argLine>${surefire.args} ${surefire.tuning}</argLine>
           <forkCount>${surefire.forks}</forkCount>
           <!-- The address of a test's page does not take the place of the user's testbed's. -->
           <environmentVariables>
@@ -439,6 +441,7 @@
       <!-- The tests that use real sockets, processes or the wall clock, and that `mvn verify` leaves out. -->
       <id>system-tests</id>
       <properties>
+        <surefire.tuning/>
         <groups>system</groups>
         <excludedGroups>slow</excludedGroups>
       </properties>
@@ -448,6 +451,7 @@
       <id>all-tests</id>
       <properties>
         <starling.test.tier>full</starling.test.tier>
+        <surefire.tuning/>
         <excludedGroups/>
       </properties>
     </profile>

@@ -16,3 +16,17 @@ part compat
 step 600 evidence/compat/run
 
 part interop
+step 300 evidence/interop/srp/run --quick
+step 600 evidence/interop/libp2p/run --quick
+step 300 evidence/interop/libp2p/relays/run --quick
+step 300 evidence/interop/libp2p/official/run --quick
+step 300 evidence/interop/rust-libp2p/run
+step 600 evidence/interop/kubo/run
+step 300 evidence/interop/yjs/beside --quick
+step 600 evidence/interop/wormhole/run --quick
+step 600 evidence/interop/bittorrent/run --quick
+step 300 evidence/interop/stun/run --quick
+step 300 evidence/interop/turn/run --quick
+step 300 evidence/interop/port-mapping/run --quick
+step 300 evidence/interop/zipkin/run
+step 600 evidence/system/rooms/run --quick

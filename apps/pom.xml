@@ -177,7 +177,13 @@
             <configuration>
               <target>
                 <echo file="${starling.app}/built.new" message="${starling.build.start}${line.separator}"/>
-                <touch file="${starling.app}/built.new" datetime="${starling.build.start}" pattern="${maven.build.timestamp.format}"/>
+                <!-- A build of this module alone takes the others from the local repository, where they may be outdated. -->
+                <pathconvert property="starling.jars" refid="maven.runtime.classpath"/>
+                <property name="starling.installed" location="${settings.localRepository}/dev/starling"/>
+                <condition property="starling.sources.time" value="20000101T000000.000Z" else="${starling.build.start}">
+                  <contains string="${starling.jars}" substring="${starling.installed}"/>
+                </condition>
+                <touch file="${starling.app}/built.new" datetime="${starling.sources.time}" pattern="${maven.build.timestamp.format}"/>
                 <move file="${starling.app}/built.new" tofile="${starling.app}/built" preservelastmodified="true"/>
               </target>
             </configuration>

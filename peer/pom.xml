@@ -8,6 +8,9 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-peer</artifactId>
+  <properties>
+    <surefire.forks>2</surefire.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
