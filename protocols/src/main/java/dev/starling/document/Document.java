@@ -153,7 +153,7 @@ public final class Document {
     }
 
     private SharedType open(String name, Node.Kind kind) {
-        Node node = root(name);
+        Node node = root(LocalValues.string(name));
         node.open(kind);
         return node.view();
     }

@@ -1,9 +1,6 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.Undefined;
-import dev.starling.document.wire.Values;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +42,8 @@ final class ListEdit {
     }
 
     /** Neighbouring plain values become one item. */
-    private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> values) {
+    private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> unconverted) {
+        List<@Nullable Object> values = LocalValues.elements(unconverted);
         Item left = behind;
         Item right = behind == null ? list.first : behind.right;
         int[] numbers = Content.Row.numbers(values);
@@ -57,7 +55,7 @@ final class ListEdit {
         for (Object given : values) {
             Content alone = alone(given);
             if (alone == null) {
-                plain.add(inList(Values.of(given)));
+                plain.add(given);
                 continue;
             }
             left = put(transaction, list, left, right, plain);
@@ -83,13 +81,6 @@ final class ListEdit {
         return item;
     }
 
-    private static @Nullable Object inList(@Nullable Object value) {
-        if (value == Undefined.VALUE || value instanceof BigInteger) {
-            throw new IllegalArgumentException("a list cannot have " + value + "; Yjs refuses it, too");
-        }
-        return value;
-    }
-
     /** The content of what cannot share an item with others; null for plain values. */
     private static @Nullable Content alone(@Nullable Object given) {
         if (given instanceof Number || given instanceof String) {
@@ -99,7 +90,6 @@ final class ListEdit {
             case SharedType type -> new Content.Nested(type.free());
             case SubDocument document -> new Content.Sub(document);
             case Bytes bytes -> new Content.Binary(bytes);
-            case byte[] bytes -> new Content.Binary(Bytes.wrap(bytes.clone()));
             case null, default -> null;
         };
     }
@@ -137,18 +127,20 @@ final class ListEdit {
         }
     }
 
-    static void set(Transaction transaction, Node map, String key, @Nullable Object given) {
+    static void set(Transaction transaction, Node map, String name, @Nullable Object unconverted) {
+        String key = LocalValues.string(name);
+        Object given = LocalValues.entry(unconverted);
         Content alone = alone(given);
         List<@Nullable Object> value = new ArrayList<>(1);
         if (alone == null) {
-            value.add(Values.of(given));
+            value.add(given);
         }
         Content content = alone == null ? Content.Row.of(value) : alone;
         new Item(transaction, map.entry(key), null, map, key, content).integrate(transaction, 0);
     }
 
     static void remove(Transaction transaction, Node map, String key) {
-        Item entry = map.entry(key);
+        Item entry = map.entry(LocalValues.string(key));
         if (entry != null) {
             entry.delete(transaction);
         }

@@ -12,7 +12,7 @@ public final class SharedArray extends SharedType {
     /** To be put into a document. */
     public SharedArray(Object... values) {
         super(new Node(Node.Kind.ARRAY, ""));
-        early.addAll(Arrays.asList(values));
+        early.addAll(LocalValues.elements(Arrays.asList(values)));
         node.early(() -> insert(0, early));
     }
 
@@ -36,7 +36,7 @@ public final class SharedArray extends SharedType {
     /** @throws IndexOutOfBoundsException when the list is shorter */
     public void insert(int index, List<?> values) {
         if (node.document() == null) {
-            early.addAll(index, values);
+            early.addAll(index, LocalValues.elements(values));
         } else if (!values.isEmpty()) {
             edit(transaction -> ListEdit.insert(transaction, node, index, values));
         }
@@ -45,7 +45,7 @@ public final class SharedArray extends SharedType {
     /** Appends; what several people append at the same time is not mixed with what was deleted at the end. */
     public void push(Object... values) {
         if (node.document() == null) {
-            early.addAll(Arrays.asList(values));
+            early.addAll(LocalValues.elements(Arrays.asList(values)));
         } else {
             edit(transaction -> ListEdit.push(transaction, node, Arrays.asList(values)));
         }

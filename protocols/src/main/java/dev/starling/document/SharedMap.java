@@ -18,19 +18,26 @@ public final class SharedMap extends SharedType {
         super(node);
     }
 
+    /** Returns the value in the form that {@link #set} describes, or null if there is none. Do not modify a returned list or map. */
     public @Nullable Object get(String key) {
-        Item item = node.entry(key);
+        Item item = node.entry(LocalValues.string(key));
         return item == null || item.isDeleted() ? null : item.content.value(item.length - 1);
     }
 
     public boolean has(String key) {
-        Item item = node.entry(key);
+        Item item = node.entry(LocalValues.string(key));
         return item != null && !item.isDeleted();
     }
 
+    /**
+     * Sets a key. The value may be null, a string, a boolean, a number, a {@code BigInteger} of up to 64 bits, bytes, a list or map of
+     * those, a new shared type, or a {@link SubDocument}. Numbers read back as {@code Long} or {@code Double}, and bytes as {@code Bytes}.
+     *
+     * @throws IllegalArgumentException for another type, or for a number that JavaScript would round, such as a {@code long} beyond 2^53
+     */
     public void set(String key, @Nullable Object value) {
         if (node.document() == null) {
-            early.put(key, value);
+            early.put(LocalValues.string(key), LocalValues.entry(value));
         } else {
             edit(transaction -> ListEdit.set(transaction, node, key, value));
         }
@@ -39,7 +46,7 @@ public final class SharedMap extends SharedType {
     /** Whoever sets the key at the same time wins. */
     public void delete(String key) {
         if (node.document() == null) {
-            early.remove(key);
+            early.remove(LocalValues.string(key));
         } else {
             edit(transaction -> ListEdit.remove(transaction, node, key));
         }

@@ -1,6 +1,5 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,12 +44,12 @@ public final class SharedText extends SharedType {
         return (int) node.length;
     }
 
-    /** Inserts text with the formats of what is before it; behind the end it comes at the end. */
+    /** Inserts text with the formats of what is before it; behind the end it comes at the end. An unpaired surrogate becomes U+FFFD. */
     public void insert(int index, String text) {
         if (!text.isEmpty()) {
             change(transaction -> {
                 TextCursor cursor = TextCursor.at(transaction, node, index);
-                cursor.insert(Content.Text.of(text), Formats.copy(cursor.inForce()));
+                cursor.insert(Content.Text.of(LocalValues.string(text)), Formats.copy(cursor.inForce()));
             });
         }
     }
@@ -58,23 +57,25 @@ public final class SharedText extends SharedType {
     /** Inserts text with exactly these formats. */
     public void insert(int index, String text, Map<String, ?> formats) {
         if (!text.isEmpty()) {
-            change(transaction -> TextCursor.at(transaction, node, index).insert(Content.Text.of(text), of(formats)));
+            Map<String, @Nullable Object> converted = LocalValues.formats(formats);
+            change(transaction -> TextCursor.at(transaction, node, index)
+                    .insert(Content.Text.of(LocalValues.string(text)), converted));
         }
     }
 
     /** Inserts a value, such as a picture's address, or a shared type; it counts as one unit. */
     public void embed(int index, Object value, Map<String, ?> formats) {
-        change(transaction -> TextCursor.at(transaction, node, index).insert(embedded(value), of(formats)));
+        Object embed = embeddable(value);
+        Map<String, @Nullable Object> converted = LocalValues.formats(formats);
+        change(transaction -> TextCursor.at(transaction, node, index).insert(embedded(embed), converted));
+    }
+
+    private static @Nullable Object embeddable(@Nullable Object value) {
+        return value instanceof SharedType ? value : LocalValues.json(value);
     }
 
     private static Content embedded(@Nullable Object value) {
-        return value instanceof SharedType type ? new Content.Nested(type.free()) : new Content.Embed(Values.of(value));
-    }
-
-    @SuppressWarnings("unchecked") // a map stays one
-    private static Map<String, @Nullable Object> of(Map<String, ?> formats) {
-        Object value = Values.of(formats);
-        return value == null ? Map.of() : (Map<String, @Nullable Object>) value;
+        return value instanceof SharedType type ? new Content.Nested(type.free()) : new Content.Embed(value);
     }
 
     /** Deletes so many units, as far as there are any. */
@@ -87,10 +88,11 @@ public final class SharedText extends SharedType {
     /** Gives a part formats; null takes one away. */
     public void format(int index, int count, Map<String, ?> formats) {
         if (count > 0) {
+            Map<String, @Nullable Object> converted = LocalValues.formats(formats);
             change(transaction -> {
                 TextCursor cursor = TextCursor.at(transaction, node, index);
                 if (!cursor.isAtEnd()) {
-                    cursor.format(count, of(formats));
+                    cursor.format(count, converted);
                 }
             });
         }
@@ -104,13 +106,13 @@ public final class SharedText extends SharedType {
                 switch (step) {
                     case Delta.Insert(String text, Map<String, @Nullable Object> formats) -> {
                         if (!text.isEmpty()) {
-                            cursor.insert(Content.Text.of(text), of(formats));
+                            cursor.insert(Content.Text.of(LocalValues.string(text)), LocalValues.formats(formats));
                         }
                     }
                     case Delta.Insert(Object value, Map<String, @Nullable Object> formats) ->
-                        cursor.insert(embedded(value), of(formats));
+                        cursor.insert(embedded(embeddable(value)), LocalValues.formats(formats));
                     case Delta.Retain(long length, Map<String, @Nullable Object> formats) ->
-                        cursor.format(length, of(formats));
+                        cursor.format(length, LocalValues.formats(formats));
                     case Delta.Delete(long length) -> cursor.delete(length);
                 }
             }
@@ -152,7 +154,8 @@ public final class SharedText extends SharedType {
     }
 
     public void attribute(String key, @Nullable Object value) {
-        change(transaction -> ListEdit.set(transaction, node, key, value));
+        Object converted = LocalValues.entry(value);
+        change(transaction -> ListEdit.set(transaction, node, key, converted));
     }
 
     public void removeAttribute(String key) {

@@ -15,7 +15,7 @@ public final class XmlElement extends XmlFragment {
 
     /** To be put into a document. */
     public XmlElement(String name) {
-        this(new Node(Node.Kind.ELEMENT, name));
+        this(new Node(Node.Kind.ELEMENT, LocalValues.string(name)));
         node.early(() -> {
             begin();
             earlyAttributes.forEach(this::attribute);
@@ -36,7 +36,7 @@ public final class XmlElement extends XmlFragment {
 
     public void attribute(String key, @Nullable Object value) {
         if (node.document() == null) {
-            earlyAttributes.put(key, value);
+            earlyAttributes.put(key, LocalValues.entry(value));
         } else {
             edit(transaction -> ListEdit.set(transaction, node, key, value));
         }

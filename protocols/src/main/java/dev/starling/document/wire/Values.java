@@ -1,6 +1,7 @@
 package dev.starling.document.wire;
 
 import dev.starling.core.Bytes;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,14 +66,13 @@ public final class Values {
     }
 
     /**
-     * A value as it is kept: numbers are Long or Double, arrays of bytes are {@link Bytes}, lists and maps are copies.
+     * Converts a value to the form that every copy of a document will have. Numbers become Long or Double, byte arrays become
+     * {@link Bytes}, lists and maps are copied, and an unpaired surrogate becomes U+FFFD because UTF-8 cannot carry it.
      *
-     * @throws IllegalArgumentException for something that is no value
+     * @throws IllegalArgumentException if the value has an unsupported type, or is a number that the wire format cannot carry exactly
      */
     public static @Nullable Object of(@Nullable Object given) {
-        boolean plain =
-                given instanceof String || (given instanceof Long whole && whole.intValue() == whole.longValue());
-        return plain ? given : of(given, 0);
+        return given instanceof Long whole && whole.intValue() == whole.longValue() ? given : of(given, 0);
     }
 
     private static @Nullable Object of(@Nullable Object given, int depth) {
@@ -81,14 +81,14 @@ public final class Values {
         }
         return switch (given) {
             case null -> null;
-            case String text -> text;
+            case String text -> wellFormed(text);
             case Boolean truth -> truth;
             case Undefined undefined -> undefined;
-            case BigInteger big -> big;
+            case BigInteger big -> bigInt(big);
             case Bytes bytes -> bytes;
             case byte[] bytes -> Bytes.wrap(bytes.clone());
-            case Number number -> number(number.doubleValue());
-            case Character one -> one.toString();
+            case Number number -> exact(number);
+            case Character one -> wellFormed(one.toString());
             case List<?> list -> {
                 List<@Nullable Object> all = new ArrayList<>(list.size());
                 for (Object each : list) {
@@ -98,13 +98,59 @@ public final class Values {
             }
             case Map<?, ?> map -> {
                 Map<String, @Nullable Object> all = new LinkedHashMap<>();
-                map.forEach((key, value) -> all.put(String.valueOf(key), of(value, depth + 1)));
+                map.forEach((key, value) -> {
+                    String name = wellFormed(String.valueOf(key));
+                    if (all.containsKey(name)) {
+                        throw new IllegalArgumentException(
+                                "two keys of a map both become \"" + name + "\" in a document; use distinct strings");
+                    }
+                    all.put(name, of(value, depth + 1));
+                });
                 yield ordered(all);
             }
             default ->
                 throw new IllegalArgumentException("a " + given.getClass().getSimpleName()
                         + " cannot be in a document; texts, numbers, booleans, bytes," + " lists and maps can");
         };
+    }
+
+    private static String wellFormed(String text) {
+        char[] repaired = null;
+        for (int i = 0; i < text.length(); i++) {
+            if (!Character.isSurrogate(text.charAt(i))) {
+                continue;
+            }
+            if (Character.isSupplementaryCodePoint(text.codePointAt(i))) {
+                i++;
+            } else {
+                repaired = repaired == null ? text.toCharArray() : repaired;
+                repaired[i] = '\ufffd';
+            }
+        }
+        return repaired == null ? text : new String(repaired);
+    }
+
+    private static BigInteger bigInt(BigInteger big) {
+        if (big.bitLength() >= Long.SIZE) {
+            throw new IllegalArgumentException(
+                    "the integer " + big + " does not fit the signed 64 bits of a document's BigInt; store it as a string");
+        }
+        return big;
+    }
+
+    private static Object exact(Number number) {
+        double value = number.doubleValue();
+        boolean exact = switch (number) {
+            case Double any -> true;
+            case Float any -> true;
+            case BigDecimal decimal -> Double.isFinite(value) && BigDecimal.valueOf(value).compareTo(decimal) == 0;
+            default -> Math.abs(value) <= WHOLE_MAX && (long) value == number.longValue();
+        };
+        if (!exact) {
+            throw new IllegalArgumentException("the number " + number + " would be rounded in a document, whose numbers are"
+                    + " JavaScript's (integers up to 2^53); store it as a string, or as a BigInteger in a map");
+        }
+        return number(value);
     }
 
     /** A number of JavaScript. */
@@ -170,7 +216,7 @@ public final class Values {
             case Double number -> write(out, number.doubleValue());
             case BigInteger big -> {
                 out.u8(122);
-                out.bigEndian(big.longValue(), Long.BYTES);
+                out.bigEndian(bigInt(big).longValue(), Long.BYTES);
             }
             case Bytes bytes -> {
                 out.u8(116);

@@ -153,7 +153,7 @@ final class Company {
 
     private static void pass(Map<String, @Nullable Object> step, long began, long[] now, List<Awareness> all) {
         if (step.get("t") != null) {
-            long until = now[0] + number(step.get("t"));
+            long until = now[0] + Language.wideNumber(step.get("t"));
             for (long next = began + ((now[0] - began) / STEP_MS + 1) * STEP_MS; next <= until; next += STEP_MS) {
                 now[0] = next;
                 all.forEach(awareness -> awareness.tick(now[0]));

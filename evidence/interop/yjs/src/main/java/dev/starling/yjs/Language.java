@@ -39,8 +39,14 @@ final class Language {
         return (String) Objects.requireNonNull(json);
     }
 
+    /** Reads an index or a count, and fails if it does not fit 32 bits. */
     static int number(@Nullable Object json) {
-        return ((Number) Objects.requireNonNull(json)).intValue();
+        return Math.toIntExact(wideNumber(json));
+    }
+
+    /** Reads a clock, a client ID or a time, which may need 53 bits. */
+    static long wideNumber(@Nullable Object json) {
+        return ((Number) Objects.requireNonNull(json)).longValue();
     }
 
     /** A value, of which JSON does not know all kinds. */

@@ -4,6 +4,7 @@ import static dev.starling.yjs.Language.list;
 import static dev.starling.yjs.Language.number;
 import static dev.starling.yjs.Language.object;
 import static dev.starling.yjs.Language.text;
+import static dev.starling.yjs.Language.wideNumber;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
@@ -115,12 +116,12 @@ public final class Vectors {
             }
             case "stream-UintOptRle" -> {
                 Runs.NumberRuns runs = new Runs.NumberRuns();
-                list(value).forEach(each -> runs.add(number(each)));
+                list(value).forEach(each -> runs.add(wideNumber(each)));
                 out.raw(runs.end());
             }
             case "stream-IntDiffOptRle" -> {
                 Runs.DifferenceRuns runs = new Runs.DifferenceRuns();
-                list(value).forEach(each -> runs.add(number(each)));
+                list(value).forEach(each -> runs.add(wideNumber(each)));
                 out.raw(runs.end());
             }
             case "stream-IncUintOptRle" -> rising(out, list(value));
@@ -138,10 +139,10 @@ public final class Vectors {
     private static void rising(ByteWriter out, List<@Nullable Object> values) {
         for (int i = 0; i < values.size(); ) {
             int run = 1;
-            while (i + run < values.size() && number(values.get(i + run)) == number(values.get(i)) + run) {
+            while (i + run < values.size() && wideNumber(values.get(i + run)) == wideNumber(values.get(i)) + run) {
                 run++;
             }
-            out.varInt(number(values.get(i)), run > 1);
+            out.varInt(wideNumber(values.get(i)), run > 1);
             if (run > 1) {
                 out.varUint(run - 2);
             }

@@ -1,0 +1,80 @@
+package dev.starling.document;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.wire.Json;
+import dev.starling.document.wire.Undefined;
+import dev.starling.document.wire.Values;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts what an application passes in to exactly what other copies will decode, or refuses it with an
+ * {@link IllegalArgumentException}. Edits call this before they change anything.
+ */
+final class LocalValues {
+    private LocalValues() {}
+
+    /** Converts text, a key or a name. */
+    static String string(String text) {
+        return (String) Objects.requireNonNull(Values.of(text));
+    }
+
+    /** Converts the value of a map entry or an attribute. */
+    static @Nullable Object entry(@Nullable Object given) {
+        return switch (given) {
+            case SharedType type -> type;
+            case SubDocument document -> new SubDocument(string(document.guid()), fields(Values.of(document.options())));
+            case null, default -> Values.of(given);
+        };
+    }
+
+    /** Converts the elements of a shared array. */
+    static List<@Nullable Object> elements(List<?> given) {
+        List<@Nullable Object> all = new ArrayList<>(given.size());
+        for (Object each : given) {
+            Object value = entry(each);
+            if (value == Undefined.VALUE || value instanceof BigInteger) {
+                throw new IllegalArgumentException(
+                        "a list cannot have " + value + " as an element, as in Yjs; store it as a string or in a map");
+            }
+            all.add(value);
+        }
+        return all;
+    }
+
+    /** Converts an embed or a format value, which update format 1 carries as JSON. */
+    static @Nullable Object json(@Nullable Object given) {
+        Object value = Values.of(given);
+        if (value instanceof String || value instanceof Boolean || value instanceof Long) {
+            return value;
+        }
+        requireJson(value);
+        return Json.parse(Json.write(value));
+    }
+
+    static Map<String, @Nullable Object> formats(Map<String, ?> given) {
+        return given.isEmpty() ? Map.of() : fields(json(given));
+    }
+
+    private static void requireJson(@Nullable Object value) {
+        if (value instanceof List<?> list) {
+            list.forEach(LocalValues::requireJson);
+        } else if (value instanceof Map<?, ?> map) {
+            map.values().forEach(LocalValues::requireJson);
+        } else if (value instanceof BigInteger
+                || value instanceof Bytes
+                || (value instanceof Double number && !Double.isFinite(number))) {
+            throw new IllegalArgumentException("embeds and formats are sent as JSON, which cannot carry "
+                    + (value instanceof Bytes ? "bytes" : value) + "; use a string instead");
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Both conversions turn a map into a map with string keys.
+    private static Map<String, @Nullable Object> fields(@Nullable Object map) {
+        return (Map<String, @Nullable Object>) Objects.requireNonNull(map);
+    }
+}
