@@ -3,125 +3,153 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.peer.Shelf;
-import java.util.ArrayList;
-import java.util.List;
+import dev.starling.peer.journal.Journal;
 import java.util.OptionalLong;
 
-/** A document on its peer's shelf: the whole as of some time, and the changes since. Under the document's lock. */
-final class Kept {
-    private static final int CHANGES_MAX = 500;
+/**
+ * Persists one document as a journal of updates. All methods are called under the document's lock.
+ *
+ * <p>Each update is written once. Whenever the journal has doubled, the document is encoded, and that snapshot replaces the journal only if
+ * it is much smaller. Both the bytes written and the CPU time are therefore linear in the edits.
+ */
+final class DocumentStore {
+    private static final long FIRST_CHECK_BYTES = 64 << 10;
+    /** An open document's journal is compacted when a snapshot is this many times smaller. */
+    private static final int COMPACTION_GAIN = 4;
+
+    private static final int COMPACTION_GAIN_AT_CLOSE = 2;
+    /** A snapshot up to this size is always written at close, which also removes deleted content from the disk. */
+    private static final int SMALL_SNAPSHOT_BYTES = 1 << 20;
 
     private final Shelves shelves;
     private final String name;
-    private final Shelf shelf;
+    private final Journal journal;
     private final Document document;
     private final Troubles troubles;
-    private final List<Bytes> changes = new ArrayList<>();
-    /** Of the whole and the changes. */
-    private long bytes;
 
-    /** Whether something is missing on the shelf, and what the document weighed when it had no room there. */
-    private boolean behind;
+    private long storedBytes;
+    private long nextCheckBytes;
+    private boolean changed;
+    /** Whether the journal lacks an update, so that only a snapshot can complete it. */
+    private boolean incomplete;
+    /** The document's weight when a snapshot was last refused. Another attempt is useless until it is lighter. */
+    private long refusedWeight = Long.MAX_VALUE;
 
-    private long tooHeavy = Long.MAX_VALUE;
-    private Troubles.Kind why = Troubles.Kind.TOO_LONG_TO_KEEP;
+    private Troubles.Kind refusal = Troubles.Kind.TOO_LONG_TO_KEEP;
     private boolean closed;
 
     /**
-     * Reads what is there into the document, which nobody listens to yet.
+     * Loads the stored updates into the document, which has no listeners yet.
      *
-     * @param guestBytesMax as {@link Shelves#open}
+     * @param guestBytesMax see {@link Shelves#open}
      */
-    Kept(Shelves shelves, Room room, OptionalLong guestBytesMax, Document document, Troubles troubles) {
+    DocumentStore(Shelves shelves, Room room, OptionalLong guestBytesMax, Document document, Troubles troubles) {
         this.shelves = shelves;
         this.document = document;
         this.troubles = troubles;
         name = Shelves.nameOf(room);
-        shelf = shelves.open(name, guestBytesMax);
-        long most = document.weightMax();
-        // What we have written ourselves may be more than we take from others.
+        journal = shelves.open(name, guestBytesMax);
+        long weightMax = document.weightMax();
+        // Local edits may have grown the document beyond the limit for remote updates.
         document.weightMax(Long.MAX_VALUE);
-        Bytes whole = shelf.whole();
-        if (!whole.isEmpty()) {
-            read(whole);
-        }
-        shelf.records().forEach(change -> {
-            read(change);
-            changes.add(change);
-        });
-        document.weightMax(most);
+        journal.entries().forEach(this::load);
+        document.weightMax(weightMax);
+        scheduleCheck();
     }
 
-    private void read(Bytes update) {
-        bytes += update.length();
+    private void load(Bytes update) {
+        storedBytes += storedSize(update.length());
         try {
-            document.apply(update.toArray());
+            document.apply(update.shared());
         } catch (MalformedUpdate damaged) {
             troubles.tell(Troubles.Kind.DAMAGED);
         }
     }
 
-    void changed(byte[] update) {
+    private static long storedSize(int length) {
+        return (long) length + Journal.ENTRY_OVERHEAD_BYTES;
+    }
+
+    private void scheduleCheck() {
+        nextCheckBytes = Math.max(FIRST_CHECK_BYTES, 2 * storedBytes);
+    }
+
+    void append(byte[] update) {
+        changed = true;
+        long bytes = storedBytes + storedSize(update.length);
         if (closed) {
-            behind = true;
-        } else if (behind
-                || update.length > Shelf.RECORD_BYTES_MAX
-                || changes.size() >= CHANGES_MAX
-                || !shelves.takes(name, bytes + update.length)) {
-            behind = true;
-            if (document.weight() < tooHeavy) {
-                settle();
-            } else {
-                troubles.tell(why);
+            incomplete = true;
+        } else if (!incomplete && shelves.takes(name, bytes) && journal.append(Bytes.of(update))) {
+            storedBytes = bytes;
+            if (storedBytes >= nextCheckBytes) {
+                compact(COMPACTION_GAIN, 0);
             }
         } else {
-            Bytes change = Bytes.of(update);
-            shelf.add(change);
-            changes.add(change);
-            bytes += update.length;
+            incomplete = true;
+            if (document.weight() < refusedWeight) {
+                write(document.state());
+            } else {
+                troubles.tell(refusal);
+            }
         }
     }
 
-    /** Whether the shelf was given everything. */
-    boolean isWhole() {
-        return !behind;
+    /** Returns whether the store was given every update. */
+    boolean isComplete() {
+        return !incomplete && !journal.isLost();
     }
 
-    /** The peer's own program has opened it, too. */
+    /** Writes the document again if its files were removed while it was open, and returns whether it did. */
+    boolean restoreIfLost() {
+        if (closed || incomplete || !journal.isLost()) {
+            return false;
+        }
+        incomplete = true;
+        write(document.state());
+        return true;
+    }
+
+    /** The peer's own application has opened the document too, so the quota for browsers' rooms no longer applies. */
     void adopt() {
         shelves.adopt(name);
-        if (behind && why == Troubles.Kind.NO_ROOM_TO_KEEP) {
-            settle();
+        if (incomplete && refusal == Troubles.Kind.NO_ROOM_TO_KEEP) {
+            write(document.state());
         }
     }
 
-    /** Writes the whole; the changes are in it. */
-    private void settle() {
-        byte[] state = document.state();
-        boolean fits = state.length <= Shelf.WHOLE_BYTES_MAX;
-        if (fits && shelves.takes(name, state.length)) {
-            shelf.whole(Bytes.wrap(state));
-            changes.forEach(shelf::remove);
-            changes.clear();
-            bytes = state.length;
-            behind = false;
-            tooHeavy = Long.MAX_VALUE;
+    private void compact(int gain, int alwaysUpToBytes) {
+        byte[] snapshot = document.state();
+        if (snapshot.length <= alwaysUpToBytes || (long) snapshot.length * gain <= storedBytes) {
+            write(snapshot);
+        }
+        scheduleCheck();
+    }
+
+    private void write(byte[] snapshot) {
+        boolean withinQuota = shelves.takes(name, storedSize(snapshot.length));
+        if (withinQuota && journal.replace(Bytes.wrap(snapshot))) {
+            storedBytes = storedSize(snapshot.length);
+            scheduleCheck();
+            changed = false;
+            incomplete = false;
+            refusedWeight = Long.MAX_VALUE;
             troubles.kept();
-        } else if (behind) {
-            tooHeavy = document.weight();
-            why = fits ? Troubles.Kind.NO_ROOM_TO_KEEP : Troubles.Kind.TOO_LONG_TO_KEEP;
-            troubles.tell(why);
+        } else if (incomplete) {
+            refusedWeight = document.weight();
+            refusal = withinQuota ? Troubles.Kind.TOO_LONG_TO_KEEP : Troubles.Kind.NO_ROOM_TO_KEEP;
+            troubles.tell(refusal);
         }
     }
 
-    /** Leaves all that there is room for to whoever opens it next. */
     void close() {
         if (closed) {
             return;
         }
-        if (behind || !changes.isEmpty()) {
-            settle();
+        if (!isComplete()) {
+            incomplete = true;
+            write(document.state());
+        } else if (changed) {
+            compact(COMPACTION_GAIN_AT_CLOSE, SMALL_SNAPSHOT_BYTES);
         }
         closed = true;
         shelves.close(name);

@@ -117,7 +117,7 @@ public final class Documents {
                 room,
                 troubles,
                 document -> open.shelves
-                        .map(shelves -> new Kept(shelves, room, guest, document, troubles))
+                        .map(shelves -> new DocumentStore(shelves, room, guest, document, troubles))
                         .orElse(null),
                 one -> release(room.id(), one));
     }

@@ -69,7 +69,7 @@ public final class OpenDocument implements AutoCloseable {
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
-    private final @Nullable Kept kept;
+    private final @Nullable DocumentStore store;
     private final Troubles troubles;
     private final long loaded;
 
@@ -107,7 +107,7 @@ public final class OpenDocument implements AutoCloseable {
             Chance random,
             Room room,
             Troubles troubles,
-            Function<Document, @Nullable Kept> keeping,
+            Function<Document, @Nullable DocumentStore> keeping,
             Predicate<OpenDocument> closed) {
         this.troubles = troubles;
         host = ProtocolHost.of(peer);
@@ -117,7 +117,7 @@ public final class OpenDocument implements AutoCloseable {
         document = new Document(random.nextLong(1L << CLIENT_BITS));
         glimpses = new GlimpseStreams(peer, host, room, random, this::give);
         long empty = document.weight();
-        kept = keeping.apply(document);
+        store = keeping.apply(document);
         loaded = document.weight() - empty;
         document.onUpdate(this::changed);
         changes = host.inbox(
@@ -198,11 +198,28 @@ public final class OpenDocument implements AutoCloseable {
      * @return false for a peer without a store, a document that has no room in it ({@link Documents#onProblem}), or a disk that does not take it in time
      */
     public boolean keep(Duration timeout) {
+        if (store == null) {
+            return false;
+        }
         synchronized (lock) {
-            if (kept == null || !kept.isWhole()) {
+            store.restoreIfLost();
+            if (!store.isComplete()) {
                 return false;
             }
         }
+        if (!awaitDurable(timeout)) {
+            return false;
+        }
+        // The store may have noticed only during that write that its folder was removed.
+        synchronized (lock) {
+            if (!store.restoreIfLost()) {
+                return true;
+            }
+        }
+        return keep(timeout);
+    }
+
+    private boolean awaitDurable(Duration timeout) {
         Pending<Boolean> durable = host.pending();
         host.store().orElseThrow().whenDurable(durable::complete);
         return durable.await(timeout).orElse(false);
@@ -259,8 +276,8 @@ public final class OpenDocument implements AutoCloseable {
 
     /** Under the lock: a change of ours, or of others. */
     private void changed(byte[] update, @Nullable Object origin) {
-        if (kept != null) {
-            kept.changed(update);
+        if (store != null) {
+            store.append(update);
         }
         if (origin == Origin.OTHERS) {
             news = update;
@@ -360,6 +377,9 @@ public final class OpenDocument implements AutoCloseable {
                 return;
             }
             nowNs = now;
+            if (store != null) {
+                store.restoreIfLost();
+            }
             if (untold.isDue(now)) {
                 comparing.inviteAll(neighbours);
             }
@@ -428,8 +448,8 @@ public final class OpenDocument implements AutoCloseable {
     OpenDocument held(boolean forBrowser) {
         synchronized (lock) {
             opened++;
-            if (kept != null && !forBrowser) {
-                kept.adopt();
+            if (store != null && !forBrowser) {
+                store.adopt();
             }
         }
         return this;
@@ -446,8 +466,8 @@ public final class OpenDocument implements AutoCloseable {
     boolean released() {
         synchronized (lock) {
             boolean last = --opened == 0;
-            if (last && kept != null) {
-                kept.close();
+            if (last && store != null) {
+                store.close();
             }
             return last;
         }
@@ -477,8 +497,8 @@ public final class OpenDocument implements AutoCloseable {
                 presence.close();
             }
             over = true;
-            if (kept != null) {
-                kept.close();
+            if (store != null) {
+                store.close();
             }
             carriers = List.copyOf(groups);
         }

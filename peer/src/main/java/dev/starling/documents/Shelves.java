@@ -3,6 +3,7 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Shelf;
+import dev.starling.peer.journal.Journal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
@@ -71,17 +72,17 @@ final class Shelves {
     }
 
     /**
-     * A shelf, for one user until it is closed. May wait for the disk.
+     * The journal of a shelf, for one user until it is closed. May wait for the disk.
      *
      * @param bytesMax what all guests may take, where it is opened for a browser
      */
-    Shelf open(String name, OptionalLong bytesMax) {
+    Journal open(String name, OptionalLong bytesMax) {
         Use use = new Use();
         synchronized (this) {
             used.put(name, use);
         }
-        Shelf shelf = store.shelf(name);
-        boolean empty = shelf.whole().isEmpty() && shelf.records().isEmpty();
+        Journal journal = new ShelfJournal(store.shelf(name));
+        boolean empty = journal.isEmpty();
         synchronized (this) {
             if (bytesMax.isEmpty()) {
                 adopt(name);
@@ -90,7 +91,7 @@ final class Shelves {
                 visited(name);
             }
         }
-        return shelf;
+        return journal;
     }
 
     /** The peer's own program has opened it: it is a guest no longer. */
@@ -148,9 +149,7 @@ final class Shelves {
         }
         for (int i = 0; guestBytes + more > bytesMax; i++) {
             String name = old.get(i).getKey();
-            Shelf shelf = store.shelf(name);
-            shelf.whole(Bytes.EMPTY);
-            shelf.records().forEach(shelf::remove);
+            new ShelfJournal(store.shelf(name)).replace(Bytes.EMPTY);
             store.putAway(name);
             guests.remove(name);
             guestBytes -= old.get(i).getValue().bytes;

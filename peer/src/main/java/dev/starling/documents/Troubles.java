@@ -9,11 +9,12 @@ import java.util.function.Consumer;
 final class Troubles {
     enum Kind {
         TOO_LONG_TO_KEEP(
-                "has more than the 16 MiB that a store keeps: what is written from now on is lost when the last"
-                        + " peer that has it ends. Delete from it, or go on in another document"),
+                "is larger than the 16 MiB that this peer's store holds, so its latest changes are not stored. What is not"
+                        + " stored is lost when the last peer that has it ends. Delete content, or continue in another"
+                        + " document"),
         NO_ROOM_TO_KEEP(
-                "is not kept on disk any further, since the rooms that browsers have opened take all the room that"
-                        + " they may: what is written from now on is lost when the last peer that has it closes it"),
+                "is not kept on disk any further, because the rooms that browsers have opened have used up their quota."
+                        + " Its latest changes are lost when the last peer that has it closes it"),
         TOO_LONG_TO_SEND(
                 "differs between two peers by more than the 64 MiB that they exchange: they do not become equal."
                         + " Delete from it, or go on in another document"),

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 
 /** A real folder. Files and folders made here belong to their owner alone: 0600 and 0700, set at creation. */
 record DiskFolder(Path root) implements LogFolder {
+    private static final int SLICE_BYTES = 256 << 10;
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
@@ -69,11 +70,20 @@ record DiskFolder(Path root) implements LogFolder {
     public byte[] read(String name, int bytesMax) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(root.resolve(name))) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, channel.size()));
-            while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-                // Until it is full or the file is shorter than it was.
+            while (bytes.hasRemaining()) {
+                int count = channel.read(nextSlice(bytes));
+                if (count < 0) {
+                    break;
+                }
+                bytes.position(bytes.position() + count);
             }
             return bytes.hasRemaining() ? Arrays.copyOf(bytes.array(), bytes.position()) : bytes.array();
         }
+    }
+
+    /** A channel copies a heap buffer through a direct buffer of the same size, which the thread then caches. */
+    private static ByteBuffer nextSlice(ByteBuffer bytes) {
+        return bytes.slice(bytes.position(), Math.min(bytes.remaining(), SLICE_BYTES));
     }
 
     @Override
@@ -130,7 +140,9 @@ record DiskFolder(Path root) implements LogFolder {
         public void write(ByteBuffer bytes, long position) throws IOException {
             long at = position;
             while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
+                int count = channel.write(nextSlice(bytes), at);
+                bytes.position(bytes.position() + count);
+                at += count;
             }
         }
 

@@ -3,6 +3,7 @@ package dev.starling.net.store;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Shelf;
+import dev.starling.peer.journal.Journal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -15,10 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one protocol keeps, in a folder of its own: {@code whole}, and its records in a {@link SegmentLog}. Its owner changes it from
+ * What one protocol keeps, in a folder of its own: {@code whole}, its records in a {@link SegmentLog}, and a {@link FileJournal}. Its owner changes it from
  * any thread; the store's thread writes.
  */
-final class FolderShelf implements Shelf {
+final class FolderShelf implements Shelf, Journal.Source {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** What may wait while the folder cannot be written; beyond it the oldest changes go. */
@@ -28,7 +29,9 @@ final class FolderShelf implements Shelf {
 
     private final LogFolder folder;
     private final WholeFile file;
+    private final FileJournal journal;
     private final Runnable changed;
+    private volatile Consumer<? super String> journalWarnings = warning -> {};
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Bytes> recordsLeft = new ArrayList<>();
@@ -52,10 +55,12 @@ final class FolderShelf implements Shelf {
         this.folder = folder;
         this.changed = changed;
         file = new WholeFile(folder, WHOLE);
+        journal = new FileJournal(folder, changed, warning -> journalWarnings.accept(warning));
     }
 
     /** Reads what the last life left; damage is left out, with a warning. */
     void read(Consumer<? super String> warnings) {
+        journalWarnings = warnings;
         try {
             wholeNow = readWhole(warnings);
             SegmentLog found = SegmentLog.open(folder, LIMITS, null);
@@ -91,6 +96,11 @@ final class FolderShelf implements Shelf {
                     + ". Going on without it.");
             return Bytes.EMPTY;
         }
+    }
+
+    @Override
+    public Journal journal() {
+        return journal;
     }
 
     @Override
@@ -153,7 +163,7 @@ final class FolderShelf implements Shelf {
     boolean isWaiting() {
         lock.lock();
         try {
-            return !waiting.isEmpty() || wholeWaiting != null;
+            return !waiting.isEmpty() || wholeWaiting != null || journal.isWaiting();
         } finally {
             lock.unlock();
         }
@@ -185,6 +195,8 @@ final class FolderShelf implements Shelf {
         }
         boolean done = false;
         try {
+            // A new snapshot in the journal must be durable before the whole piece and the records that it replaces are gone.
+            journal.write();
             // First: it may be all that has what the records had that go.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
@@ -287,6 +299,7 @@ final class FolderShelf implements Shelf {
 
     /** The folder was removed and is made anew. */
     void renewed() {
+        journal.renewed();
         close();
         distrusted = null;
         lock.lock();

@@ -1,0 +1,117 @@
+package dev.starling.net.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.starling.core.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class FileJournalTest {
+    private static final Bytes FIRST = Bytes.utf8("the first update");
+    private static final Bytes SECOND = Bytes.utf8("the second update");
+    private static final Bytes THIRD = Bytes.utf8("the third update");
+    private static final Bytes SNAPSHOT = Bytes.utf8("a snapshot");
+
+    private final FaultyFolder folder = new FaultyFolder(new SplittableRandom(1));
+    private final List<String> warnings = new ArrayList<>();
+
+    private FileJournal open(FaultyFolder in) {
+        return new FileJournal(in, () -> {}, warnings::add);
+    }
+
+    @Test
+    void entries_are_returned_in_order_whether_or_not_they_are_written_yet() throws IOException {
+        FileJournal journal = open(folder);
+        assertThat(journal.isEmpty()).isTrue();
+        journal.append(FIRST);
+        journal.write();
+        journal.append(SECOND);
+        assertThat(journal.entries()).containsExactly(FIRST, SECOND);
+        journal.replace(SNAPSHOT);
+        journal.append(THIRD);
+        assertThat(journal.entries()).containsExactly(SNAPSHOT, THIRD);
+        journal.write();
+        folder.powerFailure();
+        assertThat(open(folder).entries()).containsExactly(SNAPSHOT, THIRD);
+    }
+
+    @Test
+    void a_power_failure_during_a_replacement_leaves_the_old_content_or_the_new() throws IOException {
+        boolean written = false;
+        for (int operations = 0; !written; operations++) {
+            FaultyFolder disk = new FaultyFolder(new SplittableRandom(operations));
+            FileJournal journal = open(disk);
+            journal.append(FIRST);
+            journal.write();
+            journal.replace(SNAPSHOT);
+            disk.failAfter(operations);
+            try {
+                journal.write();
+                written = true;
+            } catch (IOException crash) {
+                assertThat(disk.failed()).isTrue();
+            }
+            disk.powerFailure();
+            assertThat(open(disk).entries()).isIn(List.of(SNAPSHOT), written ? List.of(SNAPSHOT) : List.of(FIRST));
+        }
+    }
+
+    @Test
+    void entries_survive_a_full_disk_and_are_written_once_there_is_space() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(FIRST);
+        journal.write();
+        folder.full(5);
+        journal.append(SECOND);
+        assertThatIOException().isThrownBy(journal::write);
+        folder.full(1 << 20);
+        journal.append(THIRD);
+        journal.write();
+        assertThat(open(folder).entries()).containsExactly(FIRST, SECOND, THIRD);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void an_append_that_was_cut_off_at_any_byte_is_discarded_without_a_warning() throws IOException {
+        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND));
+        for (int length = JournalFormat.encode(List.of(FIRST)).length; length < whole.length; length++) {
+            folder.plant("journal", Arrays.copyOf(whole, length));
+            FileJournal journal = open(folder);
+            journal.append(THIRD);
+            journal.write();
+            assertThat(open(folder).entries()).containsExactly(FIRST, THIRD);
+        }
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void a_flipped_bit_costs_one_entry_and_is_reported() {
+        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND, THIRD));
+        for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
+            byte[] damaged = whole.clone();
+            damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            folder.plant("journal", damaged);
+            warnings.clear();
+            assertThat(open(folder).entries()).hasSize(2).isSubsetOf(FIRST, SECOND, THIRD);
+            assertThat(warnings).singleElement().asString().contains("damaged", "2 are intact");
+        }
+    }
+
+    @Test
+    void a_damaged_file_is_copied_aside_before_a_snapshot_replaces_it() throws IOException {
+        byte[] damaged = JournalFormat.encode(List.of(FIRST, SECOND));
+        damaged[damaged.length - 1]++;
+        folder.plant("journal", damaged);
+        FileJournal journal = open(folder);
+        assertThat(journal.entries()).containsExactly(FIRST);
+        journal.replace(SNAPSHOT);
+        journal.write();
+        assertThat(folder.read("journal.damaged", 1000)).isEqualTo(damaged);
+        assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
+    }
+}

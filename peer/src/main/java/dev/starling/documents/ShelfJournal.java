@@ -1,0 +1,95 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.peer.Shelf;
+import dev.starling.peer.journal.Journal;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The journal of a document's shelf. Not thread-safe.
+ *
+ * <p>Format 1 stored a snapshot as the shelf's whole piece and later updates as its records. Those are always read. New updates go to the
+ * shelf's own journal, and the next snapshot removes the format 1 data. A {@link Shelf} without a journal, such as an
+ * application's own, keeps using its records and its whole piece, which holds at most {@link Shelf#WHOLE_BYTES_MAX} bytes.
+ */
+final class ShelfJournal implements Journal {
+    /** A shelf evicts its oldest records when it is full, so a snapshot is taken well before that. */
+    private static final int RECORD_BYTES_TOTAL_MAX = 3 << 20;
+    /** An estimate of what a shelf needs for each record beside its content. */
+    private static final int RECORD_OVERHEAD_BYTES = 64;
+
+    private final Shelf shelf;
+    private final List<Bytes> records;
+    private long recordBytes;
+
+    ShelfJournal(Shelf shelf) {
+        this.shelf = shelf;
+        records = new ArrayList<>(shelf.records());
+        recordBytes = size(records);
+    }
+
+    private static long size(List<Bytes> records) {
+        return records.stream().mapToLong(record -> record.length() + RECORD_OVERHEAD_BYTES).sum();
+    }
+
+    @Override
+    public List<Bytes> entries() {
+        List<Bytes> all = new ArrayList<>();
+        if (!shelf.whole().isEmpty()) {
+            all.add(shelf.whole());
+        }
+        all.addAll(UpdateRecords.join(records));
+        if (shelf instanceof Source source) {
+            all.addAll(source.journal().entries());
+        }
+        return all;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return shelf.whole().isEmpty()
+                && records.isEmpty()
+                && (!(shelf instanceof Source source) || source.journal().isEmpty());
+    }
+
+    @Override
+    public boolean append(Bytes entry) {
+        if (shelf instanceof Source source) {
+            return source.journal().append(entry);
+        }
+        List<Bytes> added = UpdateRecords.split(entry);
+        long bytes = recordBytes + size(added);
+        if (bytes > RECORD_BYTES_TOTAL_MAX) {
+            return false;
+        }
+        added.forEach(shelf::add);
+        records.addAll(added);
+        recordBytes = bytes;
+        return true;
+    }
+
+    @Override
+    public boolean replace(Bytes entry) {
+        if (shelf instanceof Source source) {
+            // The store makes the journal durable before the changes that follow it.
+            source.journal().replace(entry);
+            if (entry.isEmpty() || !shelf.whole().isEmpty() || !records.isEmpty()) {
+                shelf.whole(Bytes.EMPTY);
+            }
+        } else if (entry.length() <= Shelf.WHOLE_BYTES_MAX) {
+            shelf.whole(entry);
+        } else {
+            return false;
+        }
+        records.forEach(shelf::remove);
+        records.clear();
+        recordBytes = 0;
+        return true;
+    }
+
+    @Override
+    public boolean isLost() {
+        return shelf instanceof Source source && source.journal().isLost();
+    }
+}

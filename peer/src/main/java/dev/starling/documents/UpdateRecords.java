@@ -1,0 +1,73 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.Shelf;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Maps updates to a shelf's records. A short update is one record. A longer one is split into fragments:
+ *
+ * <pre>
+ *   ten bytes 0xff | the first 16 bytes of the update's SHA-256 | index (4) | count (4) | part of the update
+ * </pre>
+ *
+ * <p>No update starts with that marker, because it would be a count of more than 64 bits.
+ */
+final class UpdateRecords {
+    private static final Bytes MARKER = Bytes.fromHex("ff".repeat(10));
+    private static final int ID_BYTES = 16;
+    private static final int ID_END = MARKER.length() + ID_BYTES;
+    private static final int HEADER_BYTES = ID_END + 2 * Integer.BYTES;
+    private static final int PART_BYTES = Shelf.RECORD_BYTES_MAX - HEADER_BYTES;
+
+    private UpdateRecords() {}
+
+    static List<Bytes> split(Bytes update) {
+        if (update.length() <= Shelf.RECORD_BYTES_MAX) {
+            return List.of(update);
+        }
+        byte[] hash = Hashes.sha256(update.shared());
+        int count = Math.ceilDiv(update.length(), PART_BYTES);
+        List<Bytes> fragments = new ArrayList<>(count);
+        for (int index = 0; index < count; index++) {
+            int length = Math.min(PART_BYTES, update.length() - index * PART_BYTES);
+            fragments.add(Bytes.wrap(ByteBuffer.allocate(HEADER_BYTES + length)
+                    .put(MARKER.shared())
+                    .put(hash, 0, ID_BYTES)
+                    .putInt(index)
+                    .putInt(count)
+                    .put(update.shared(), index * PART_BYTES, length)
+                    .array()));
+        }
+        return fragments;
+    }
+
+    /** Returns the updates in the records. An update of which a crash left only some fragments was never durable and is omitted. */
+    static List<Bytes> join(List<Bytes> records) {
+        List<Bytes> updates = new ArrayList<>();
+        Map<Bytes, Map<Integer, Bytes>> partial = new HashMap<>();
+        for (Bytes record : records) {
+            if (record.length() <= HEADER_BYTES || !Bytes.of(record.shared(), 0, MARKER.length()).equals(MARKER)) {
+                updates.add(record);
+                continue;
+            }
+            ByteBuffer header = ByteBuffer.wrap(record.shared()).position(ID_END);
+            Map<Integer, Bytes> fragments =
+                    partial.computeIfAbsent(Bytes.of(record.shared(), 0, ID_END), id -> new TreeMap<>());
+            fragments.put(header.getInt(), record);
+            if (fragments.size() == header.getInt()) {
+                ByteArrayOutputStream update = new ByteArrayOutputStream();
+                fragments.values().forEach(each -> update.write(each.shared(), HEADER_BYTES, each.length() - HEADER_BYTES));
+                updates.add(Bytes.wrap(update.toByteArray()));
+            }
+        }
+        return updates;
+    }
+}

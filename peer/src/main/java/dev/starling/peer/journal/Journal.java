@@ -1,0 +1,43 @@
+package dev.starling.peer.journal;
+
+import dev.starling.core.Bytes;
+import java.util.List;
+
+/**
+ * A persistent sequence of entries. Writes never wait for a disk; {@code PeerStore.whenDurable} reports when they have reached it.
+ * Implementations are for one user at a time.
+ */
+public interface Journal {
+    /** The bytes that a store may need for each entry, in addition to its content. */
+    int ENTRY_OVERHEAD_BYTES = 12;
+
+    /** Implemented by a shelf that has a journal without size limits. */
+    interface Source {
+        Journal journal();
+    }
+
+    /** Returns all entries, oldest first. May block while it reads a disk. */
+    List<Bytes> entries();
+
+    /** Returns whether there are no entries. May block. */
+    boolean isEmpty();
+
+    /**
+     * Appends a non-empty entry.
+     *
+     * @return false if the entry was not accepted; the caller must then {@link #replace} the content
+     */
+    boolean append(Bytes entry);
+
+    /**
+     * Atomically replaces all entries by one, or by none if it is empty.
+     *
+     * @return false if the entry is too large for this journal, which is then unchanged
+     */
+    boolean replace(Bytes entry);
+
+    /** Returns whether stored entries have vanished, so that the caller must {@link #replace} the content. */
+    default boolean isLost() {
+        return false;
+    }
+}
