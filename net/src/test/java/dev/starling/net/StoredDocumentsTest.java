@@ -31,7 +31,8 @@ class StoredDocumentsTest {
     private void withDocument(Consumer<OpenDocument> use) {
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            Peer peer = world.peer(folder.identity(), options -> options.srp(false).store(folder.store()));
+            Peer peer =
+                    world.peer(folder.identity(), options -> options.srp(false).store(folder.store()));
             use.accept(Documents.on(peer).onProblem(problems::add).open("plan", "secret"));
         }
     }
@@ -60,7 +61,8 @@ class StoredDocumentsTest {
             }
             assertThat(plan.keep(DISK)).isTrue();
         });
-        withDocument(plan -> assertThat(plan.<List<?>>with(document -> document.array("lines").toList()))
+        withDocument(plan -> assertThat(
+                        plan.<List<?>>with(document -> document.array("lines").toList()))
                 .hasSize(20)
                 .allMatch(line::equals));
         assertThat(problems).isEmpty();
@@ -76,7 +78,8 @@ class StoredDocumentsTest {
             assertThat(plan.keep(DISK)).isTrue();
             assertThat(journalBytes()).isBetween(10_000L, 100_000L);
         });
-        withDocument(plan -> assertThat(plan.<Object>with(document -> document.map("map").get("key")))
+        withDocument(plan -> assertThat(
+                        plan.<Object>with(document -> document.map("map").get("key")))
                 .isEqualTo(499 + "x".repeat(10_000)));
     }
 
@@ -89,7 +92,8 @@ class StoredDocumentsTest {
             plan.edit(document -> document.text("text").insert(6, " and after"));
             assertThat(plan.keep(DISK)).isTrue();
         });
-        withDocument(plan -> assertThat(plan.<String>with(document -> document.text("text").toString()))
+        withDocument(plan -> assertThat(
+                        plan.<String>with(document -> document.text("text").toString()))
                 .isEqualTo("before and after"));
     }
 }

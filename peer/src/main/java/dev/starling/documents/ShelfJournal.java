@@ -30,7 +30,9 @@ final class ShelfJournal implements Journal {
     }
 
     private static long size(List<Bytes> records) {
-        return records.stream().mapToLong(record -> record.length() + RECORD_OVERHEAD_BYTES).sum();
+        return records.stream()
+                .mapToLong(record -> record.length() + RECORD_OVERHEAD_BYTES)
+                .sum();
     }
 
     @Override

@@ -54,7 +54,8 @@ final class UpdateRecords {
         List<Bytes> updates = new ArrayList<>();
         Map<Bytes, Map<Integer, Bytes>> partial = new HashMap<>();
         for (Bytes record : records) {
-            if (record.length() <= HEADER_BYTES || !Bytes.of(record.shared(), 0, MARKER.length()).equals(MARKER)) {
+            if (record.length() <= HEADER_BYTES
+                    || !Bytes.of(record.shared(), 0, MARKER.length()).equals(MARKER)) {
                 updates.add(record);
                 continue;
             }
@@ -64,7 +65,9 @@ final class UpdateRecords {
             fragments.put(header.getInt(), record);
             if (fragments.size() == header.getInt()) {
                 ByteArrayOutputStream update = new ByteArrayOutputStream();
-                fragments.values().forEach(each -> update.write(each.shared(), HEADER_BYTES, each.length() - HEADER_BYTES));
+                fragments
+                        .values()
+                        .forEach(each -> update.write(each.shared(), HEADER_BYTES, each.length() - HEADER_BYTES));
                 updates.add(Bytes.wrap(update.toByteArray()));
             }
         }

@@ -27,7 +27,8 @@ final class LocalValues {
     static @Nullable Object entry(@Nullable Object given) {
         return switch (given) {
             case SharedType type -> type;
-            case SubDocument document -> new SubDocument(string(document.guid()), fields(Values.of(document.options())));
+            case SubDocument document ->
+                new SubDocument(string(document.guid()), fields(Values.of(document.options())));
             case null, default -> Values.of(given);
         };
     }

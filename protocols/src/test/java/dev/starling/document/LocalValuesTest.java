@@ -53,10 +53,7 @@ class LocalValuesTest {
     @Test
     void the_largest_exact_numbers_arrive_unchanged() {
         Map<String, Object> values = Map.of(
-                "long", 1L << 53,
-                "negative", -(1L << 53),
-                "big", BigInteger.valueOf(Long.MIN_VALUE),
-                "double", 1e300);
+                "long", 1L << 53, "negative", -(1L << 53), "big", BigInteger.valueOf(Long.MIN_VALUE), "double", 1e300);
         values.forEach(author.map("m")::set);
         author.map("m").set("decimal", new BigDecimal("19.90"));
 
@@ -96,10 +93,13 @@ class LocalValuesTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> author.text("t").embed(0, Map.of("v", value), Map.of()))
                     .withMessageContaining("JSON");
-            assertThatIllegalArgumentException().isThrownBy(() -> author.text("t").insert(0, "a", Map.of("f", value)));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> author.text("t").insert(0, "a", Map.of("f", value)));
         }
         author.text("t").embed(0, Map.of("zero", -0.0), Map.of("size", 1.5));
-        assertThat(author.text("t").content()).hasSize(1).isEqualTo(follower.text("t").content());
+        assertThat(author.text("t").content())
+                .hasSize(1)
+                .isEqualTo(follower.text("t").content());
     }
 
     @Test

@@ -1,22 +1,23 @@
 package dev.starling.net.page;
 
 import dev.starling.core.Bytes;
+import dev.starling.net.http.RequestGuard;
+import dev.starling.net.http.RequestTarget;
 import dev.starling.net.tcp.WebConnection;
 import dev.starling.net.tcp.WebExchange;
 import dev.starling.net.web.ListeningSocket;
 import dev.starling.net.web.LocalServer;
 import dev.starling.net.web.Token;
 import dev.starling.peer.PeerException;
+import dev.starling.text.Texts;
 import dev.starling.transfer.Contents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class FilePage implements AutoCloseable {
     private static final int GUESSES_OF_ONE_MAX = 10;
 
     private static final int GUESSES_MAX = 100;
+    private static final RequestGuard GUARD = RequestGuard.forLocalNetwork();
     private static final long LOOK_MS = 10_000;
 
     private static final Map<String, String> TYPES = Map.of(
@@ -212,8 +214,23 @@ public final class FilePage implements AutoCloseable {
     // ---- what is asked for
 
     private void answer(WebExchange exchange) throws IOException {
-        String[] parts = exchange.target().split("\\?", 2);
-        String path = parts[0];
+        String host = exchange.header("host").orElse("");
+        // HTTP/1.0 has no Host header, and no browser uses it.
+        if (!host.isEmpty() && !GUARD.allowsHost(host)) {
+            say(
+                    exchange,
+                    403,
+                    "This page is not served under that name. Open it by the address that the sender shows.");
+            return;
+        }
+        if (exchange.header("origin")
+                .filter(origin -> !GUARD.allowsOrigin(origin, host))
+                .isPresent()) {
+            say(exchange, 403, "Requests from other pages are not answered.");
+            return;
+        }
+        RequestTarget target = RequestTarget.parse(exchange.target());
+        String path = target.path();
         boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
         if (path.equals("/enter")) {
             enter(exchange);
@@ -223,7 +240,7 @@ public final class FilePage implements AutoCloseable {
             if (person == null || names.length < 4) {
                 say(exchange, 403, "the page was opened anew; say the code again");
             } else if (names[3].equals("leave")) {
-                left.answer(exchange, query(parts.length > 1 ? parts[1] : ""), person);
+                left.answer(exchange, target.query(), person);
             } else if (reads) {
                 given.answer(exchange, names[3], person);
             } else {
@@ -234,24 +251,6 @@ public final class FilePage implements AutoCloseable {
         } else {
             onlyRead(exchange);
         }
-    }
-
-    /** Each parameter once. */
-    static Map<String, String> query(String query) {
-        Map<String, String> parameters = new HashMap<>();
-        for (String parameter : query.split("&", -1)) {
-            int equal = parameter.indexOf('=');
-            if (equal > 0) {
-                try {
-                    parameters.putIfAbsent(
-                            parameter.substring(0, equal),
-                            URLDecoder.decode(parameter.substring(equal + 1), StandardCharsets.UTF_8));
-                } catch (IllegalArgumentException notEncoded) {
-                    parameters.putIfAbsent(parameter.substring(0, equal), "");
-                }
-            }
-        }
-        return parameters;
     }
 
     static void say(WebExchange exchange, int status, String text) throws IOException {
@@ -336,10 +335,14 @@ public final class FilePage implements AutoCloseable {
         if (guesses.getOrDefault(address, 0) >= GUESSES_OF_ONE_MAX || allGuesses >= GUESSES_MAX) {
             return 429;
         }
-        if (MessageDigest.isEqual(plain(said), plain(settings.code()))) {
+        if (RequestGuard.tokenMatches(plain(said), plain(settings.code()))) {
             return 200;
         }
-        guesses.merge(address, 1, Integer::sum);
+        if (guesses.merge(address, 1, Integer::sum) == GUESSES_OF_ONE_MAX) {
+            settings.watch()
+                    .problem(address.getHostAddress() + " sent " + GUESSES_OF_ONE_MAX
+                            + " wrong codes and is locked out; restart the command to admit it again");
+        }
         if (++allGuesses == GUESSES_MAX) {
             settings.watch().problem("too many wrong codes: nobody else gets in");
         }
@@ -347,9 +350,8 @@ public final class FilePage implements AutoCloseable {
     }
 
     /** Capitals, spaces and other dashes are no other code. */
-    private static byte[] plain(String code) {
-        String usual = code.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
-        return Bytes.utf8(usual).toArray();
+    private static String plain(String code) {
+        return Texts.pasted(code).toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
     }
 
     /** Frees the port, and ends what is under way. What people have begun to leave stays, to be gone on with. */

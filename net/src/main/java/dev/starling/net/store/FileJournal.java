@@ -62,7 +62,8 @@ final class FileJournal implements Journal {
                 all.addAll(read());
             } catch (IOException e) {
                 readable = false;
-                warnings.accept("cannot read " + path() + ": " + Trouble.reason(e) + ". Continuing without its entries.");
+                warnings.accept(
+                        "cannot read " + path() + ": " + Trouble.reason(e) + ". Continuing without its entries.");
             }
             lock.lock();
             try {

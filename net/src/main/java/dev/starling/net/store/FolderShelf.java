@@ -195,7 +195,8 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
         boolean done = false;
         try {
-            // A new snapshot in the journal must be durable before the whole piece and the records that it replaces are gone.
+            // A new snapshot in the journal must be durable before the whole piece and the records that it replaces are
+            // gone.
             journal.write();
             // First: it may be all that has what the records had that go.
             if (whole != null) {

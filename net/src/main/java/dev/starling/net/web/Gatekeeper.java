@@ -1,8 +1,7 @@
 package dev.starling.net.web;
 
 import com.sun.net.httpserver.Headers;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import dev.starling.net.http.RequestGuard;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,14 +18,15 @@ final class Gatekeeper {
     static final String TOKEN_HEADER = "X-Starling-Token";
 
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST");
-    private static final List<String> HOSTS = List.of("localhost", "127.0.0.1", "[::1]");
 
     private final String token;
+    private final RequestGuard guard;
     private final int port;
     private final int bodyBytesMax;
 
     Gatekeeper(String token, int port, int bodyBytesMax) {
         this.token = token;
+        guard = RequestGuard.forLoopback(port);
         this.port = port;
         this.bodyBytesMax = bodyBytesMax;
     }
@@ -68,11 +68,7 @@ final class Gatekeeper {
 
     private boolean ourHost(Headers headers) {
         String host = only(headers, "Host");
-        return host != null && HOSTS.stream().anyMatch(name -> host.equals(name + ":" + port) || isDefault(host, name));
-    }
-
-    private boolean isDefault(String host, String name) {
-        return port == 80 && host.equals(name);
+        return host != null && guard.allowsHost(host);
     }
 
     /** A browser names the page that asks, at least when the request may change something. */
@@ -86,7 +82,7 @@ final class Gatekeeper {
         }
         String origin = only(headers, "Origin");
         String host = only(headers, "Host");
-        return origin != null && origin.equals("http://" + host);
+        return origin != null && host != null && guard.allowsOrigin(origin, host);
     }
 
     private Optional<WebAnswer> lengths(Headers headers, boolean reads) {
@@ -106,9 +102,7 @@ final class Gatekeeper {
 
     private boolean knowsToken(Headers headers) {
         String given = only(headers, TOKEN_HEADER);
-        return given != null
-                && MessageDigest.isEqual(
-                        given.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+        return given != null && RequestGuard.tokenMatches(given, token);
     }
 
     private static boolean isJson(Headers headers) {

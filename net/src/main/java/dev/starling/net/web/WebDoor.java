@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
+import dev.starling.net.http.RequestTarget;
 import dev.starling.net.tcp.Backlog;
 import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.tcp.WebConnection;
@@ -13,7 +14,6 @@ import dev.starling.net.tcp.WebConnection.Request;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,14 +204,15 @@ public final class WebDoor implements AutoCloseable {
     private void request(WebConnection connection) throws IOException {
         try {
             Request request = connection.request();
-            String refusal = visitors.refusal(request);
+            RequestTarget target = RequestTarget.parse(request.target());
+            String refusal = visitors.refusal(request, target);
             if (!refusal.isEmpty()) {
                 refused(refusal);
                 answer(connection, request, WebAnswer.refusal(403, refusal));
             } else if (request.upgrade()) {
-                visit(connection, request);
+                visit(connection, request, target);
             } else {
-                answer(connection, request, page(request));
+                answer(connection, request, page(request, target));
             }
         } catch (Refused wrong) {
             refused(wrong.why());
@@ -222,13 +223,12 @@ public final class WebDoor implements AutoCloseable {
 
     // ---- pages
 
-    private WebAnswer page(Request request) {
+    private WebAnswer page(Request request, RequestTarget target) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return WebAnswer.refusal(405, "only GET and HEAD are served");
         }
-        Target target = Target.of(request.target());
         try {
-            return site.answer(new WebRequest("GET", "/" + target.path(), target.parameters(), ""));
+            return site.answer(new WebRequest("GET", target.path(), target.query(), ""));
         } catch (RuntimeException e) {
             return WebAnswer.refusal(500, "internal error: " + e.getClass().getSimpleName());
         }
@@ -244,37 +244,6 @@ public final class WebDoor implements AutoCloseable {
     }
 
     // ---- rooms
-
-    /** What an address asks for: the path without its first slash, and the parameters. */
-    private record Target(String path, Map<String, String> parameters) {
-        static Target of(String target) {
-            int query = target.indexOf('?');
-            Map<String, String> parameters = new LinkedHashMap<>();
-            if (query >= 0) {
-                for (String parameter : target.substring(query + 1).split("&", -1)) {
-                    int equal = parameter.indexOf('=');
-                    if (equal > 0) {
-                        parameters.putIfAbsent(
-                                decoded(parameter.substring(0, equal)), decoded(parameter.substring(equal + 1)));
-                    }
-                }
-            }
-            String path = target.substring(1, query < 0 ? target.length() : query);
-            return new Target(decoded(path.replace("+", "%2B")), parameters);
-        }
-
-        String password() {
-            return parameters.getOrDefault("password", "");
-        }
-
-        private static String decoded(String text) {
-            try {
-                return URLDecoder.decode(text, StandardCharsets.UTF_8);
-            } catch (IllegalArgumentException e) {
-                return text;
-            }
-        }
-    }
 
     /** The way to a browser, and to whoever is told what it was refused. */
     private final class Connected implements Browser {
@@ -310,11 +279,12 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
-    private void visit(WebConnection connection, Request request) throws IOException {
-        Target target = Target.of(request.target());
-        Connected browser = new Connected(connection, target.path());
-        boolean signals = target.path().isEmpty();
-        Optional<Visit> signalling = signals ? rooms.signal(target.password(), browser) : Optional.empty();
+    private void visit(WebConnection connection, Request request, RequestTarget target) throws IOException {
+        String room = target.path().substring(1);
+        String password = target.query().getOrDefault("password", "");
+        Connected browser = new Connected(connection, room);
+        boolean signals = room.isEmpty();
+        Optional<Visit> signalling = signals ? rooms.signal(password, browser) : Optional.empty();
         if (signals && signalling.isEmpty()) {
             // No WebSocket: after one that was open y-webrtc comes again without a pause.
             String why = "another password is needed, as in ws://HOST:PORT/?password=SECRET";
@@ -324,7 +294,7 @@ public final class WebDoor implements AutoCloseable {
         }
         Thread writer = Thread.ofVirtual().name("to a browser").start(() -> write(connection));
         Pace pace = new Pace();
-        Visit visit = signalling.orElseGet(() -> enter(target, browser));
+        Visit visit = signalling.orElseGet(() -> enter(room, password, browser));
         try {
             connection.messages(
                     new WebConnection.Messages() {
@@ -357,8 +327,8 @@ public final class WebDoor implements AutoCloseable {
     }
 
     /** A room's key takes a tenth of a second to make, and a virtual thread that does so keeps others from its carrier. */
-    private Visit enter(Target target, Browser browser) {
-        return CompletableFuture.supplyAsync(() -> rooms.enter(target.path(), target.password(), browser), entering)
+    private Visit enter(String room, String password, Browser browser) {
+        return CompletableFuture.supplyAsync(() -> rooms.enter(room, password, browser), entering)
                 .join();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.net.files.FolderContents;
 import dev.starling.testing.Eventually;
+import dev.starling.net.http.RequestTarget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -117,7 +118,7 @@ class FilePageTest implements FilePage.Watch {
         HttpResponse<String> answer = say(CODE);
         assertThat(answer.statusCode()).isEqualTo(200);
         isTold("entered");
-        return answer.body().lines().map(FilePage::query).toList();
+        return answer.body().lines().map(line -> RequestTarget.parse("?" + line).query()).toList();
     }
 
     @Test

@@ -132,8 +132,8 @@ public final class Values {
 
     private static BigInteger bigInt(BigInteger big) {
         if (big.bitLength() >= Long.SIZE) {
-            throw new IllegalArgumentException(
-                    "the integer " + big + " does not fit the signed 64 bits of a document's BigInt; store it as a string");
+            throw new IllegalArgumentException("the integer " + big
+                    + " does not fit the signed 64 bits of a document's BigInt; store it as a string");
         }
         return big;
     }
@@ -143,12 +143,14 @@ public final class Values {
         boolean exact = switch (number) {
             case Double any -> true;
             case Float any -> true;
-            case BigDecimal decimal -> Double.isFinite(value) && BigDecimal.valueOf(value).compareTo(decimal) == 0;
+            case BigDecimal decimal ->
+                Double.isFinite(value) && BigDecimal.valueOf(value).compareTo(decimal) == 0;
             default -> Math.abs(value) <= WHOLE_MAX && (long) value == number.longValue();
         };
         if (!exact) {
-            throw new IllegalArgumentException("the number " + number + " would be rounded in a document, whose numbers are"
-                    + " JavaScript's (integers up to 2^53); store it as a string, or as a BigInteger in a map");
+            throw new IllegalArgumentException(
+                    "the number " + number + " would be rounded in a document, whose numbers are"
+                            + " JavaScript's (integers up to 2^53); store it as a string, or as a BigInteger in a map");
         }
         return number(value);
     }
