@@ -46,6 +46,7 @@ final class FunctionBody {
     private static final int I32 = 0x7f;
     private static final int I64 = 0x7e;
     private static final int F32 = 0x7d;
+    private static final int V128 = 0x7b;
     private static final int F64 = 0x7c;
     /** A page more is a page to clean, and at times all to copy. */
     private static final int GROWING = 20_000;
@@ -110,6 +111,9 @@ final class FunctionBody {
             all += many;
             if (all > LOCALS_MAX) {
                 throw new ProgramRefused("a function of it has more than " + LOCALS_MAX + " variables");
+            }
+            if (type == V128) {
+                throw new ProgramRefused("it uses vectors (SIMD), whose results may differ: build it without -msimd128");
             }
             if (type < F64 && type != 0x70) {
                 throw new ProgramRefused("it uses values that are neither numbers nor functions");

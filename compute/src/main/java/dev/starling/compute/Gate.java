@@ -27,6 +27,10 @@ final class Gate {
     static final String SYSTEM = "wasi_snapshot_preview1";
 
     private static final long MAGIC = 0x0061_736d_0100_0000L;
+    /** The last two bytes of the preamble, which are zero in a core module. */
+    private static final int COMPONENT_LAYER = 0x0100;
+
+    private static final int PAGES_PER_MIB = 16;
     private static final int TYPES_MAX = 10_000;
     private static final int FUNCTIONS_MAX = 20_000;
     private static final int GLOBALS_MAX = 10_000;
@@ -90,8 +94,12 @@ final class Gate {
         for (int i = 0; i < Long.BYTES; i++) {
             magic = (magic << 8) | (all.more() ? all.u8() : 0);
         }
+        if (magic >>> Integer.SIZE == MAGIC >>> Integer.SIZE && (magic & 0xffff) == COMPONENT_LAYER) {
+            throw new ProgramRefused("it is a WebAssembly component, as the target wasm32-wasip2 produces, and only core modules"
+                    + " run here: build it for wasm32-wasip1");
+        }
         if (magic != MAGIC) {
-            throw new ProgramRefused("it is no WebAssembly module: build it for wasm32-wasi");
+            throw new ProgramRefused("it is no WebAssembly module: build it for wasm32-wasip1 (wasm32-wasi in older compilers)");
         }
         long size = 0;
         while (all.more()) {
@@ -264,6 +272,12 @@ final class Gate {
             throw new ProgramRefused("it has no memory");
         }
         ByteOutput out = new ByteOutput().u8(1);
+        ByteInput ahead = new ByteInput(module, in.at(), in.at() + in.left());
+        long initialPages = ahead.u8() <= 1 ? ahead.u32() : 0;
+        if (initialPages > pagesMax) {
+            throw new ProgramRefused("it starts with " + initialPages + " pages of memory (of 64 KiB each), more than the limit of "
+                    + pagesMax + ": allow it with --memory " + Math.ceilDiv(initialPages, PAGES_PER_MIB) + "MiB");
+        }
         limits(in, out, pagesMax, "pages of memory (of 64 KiB each)");
         ends(in);
         return out.toArray();

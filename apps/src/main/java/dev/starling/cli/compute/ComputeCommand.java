@@ -23,6 +23,7 @@ import dev.starling.programs.jobs.JobOptions;
 import dev.starling.programs.jobs.Jobs;
 import dev.starling.testbed.web.JobPage;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ComputeCommand extends CliCommand {
     private static final int CORES_MAX = 1_024;
+    private static final int PROGRAM_FILE_BYTES_MAX = 256 << 20;
     private static final int COPIES_MAX = 9;
     private static final Set<String> WITH_OTHERS =
             Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private");
@@ -156,7 +158,7 @@ public final class ComputeCommand extends CliCommand {
         }
         Limits limits = limits();
         try {
-            byte[] bytes = Files.readAllBytes(module);
+            byte[] bytes = readProgram(module);
             try (Worker first = Worker.of(bytes, limits)) {
                 Units units = Files.isDirectory(from) ? FolderUnits.of(from, to) : LineUnits.of(from, to);
                 if (units.names().isEmpty()) {
@@ -176,6 +178,20 @@ public final class ComputeCommand extends CliCommand {
             String where = e instanceof FileSystemException at && at.getFile() != null ? at.getFile() : to.toString();
             throw new CommandFailed(where + ": " + Problems.text(e));
         }
+    }
+
+    private static byte[] readProgram(Path module) throws IOException {
+        // A pipe has no size, so the read is limited too.
+        if (Files.size(module) <= PROGRAM_FILE_BYTES_MAX) {
+            try (InputStream in = Files.newInputStream(module)) {
+                byte[] bytes = in.readNBytes(PROGRAM_FILE_BYTES_MAX + 1);
+                if (bytes.length <= PROGRAM_FILE_BYTES_MAX) {
+                    return bytes;
+                }
+            }
+        }
+        throw new ProgramRefused("it is larger than the limit of " + (PROGRAM_FILE_BYTES_MAX >> 20)
+                + " MiB for a program; check that this is the .wasm file");
     }
 
     private int results(Console console, byte[] bytes, Worker first, int many, Results units) throws IOException {

@@ -9,7 +9,9 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -17,12 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param edition names, lengths and times of the inputs
  * @param others what is in the folder and no input: hidden files, as systems make them, and what is no file
+ * @param undecodable the relative paths that no string can name because they are not valid UTF-8, by their percent-encoded names
  */
-record FolderUnits(Path inputs, Path results, List<String> names, List<String> others, String edition)
+record FolderUnits(Path inputs, Path results, List<String> names, List<String> others, String edition, Map<String, Path> undecodable)
         implements Units {
     private static final long INPUT_MAX = 1L << 30;
     /** Hidden, and so never the name of a result. */
     private static final String PART = ".starling-part-";
+
+    /** The JVM puts this character in place of bytes that it cannot decode. */
+    private static final char UNDECODABLE = '\ufffd';
 
     private static final AtomicLong PARTS = new AtomicLong();
 
@@ -30,6 +36,7 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
         Path inputs = Files.isSymbolicLink(named) ? named.toRealPath() : named;
         List<String> names = new ArrayList<>();
         List<String> others = new ArrayList<>();
+        Map<String, Path> undecodable = new HashMap<>();
         Files.createDirectories(results);
         if (Files.isSameFile(inputs, results)) {
             throw new CommandFailed("results would be written over the inputs: name another folder with --out");
@@ -51,7 +58,14 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 // A link to a file is one.
                 boolean isInput = Files.isRegularFile(file) && !Files.isHidden(file);
-                (isInput ? names : others).add(inputs.relativize(file).toString());
+                Path relative = inputs.relativize(file);
+                String name = relative.toString();
+                if (name.indexOf(UNDECODABLE) >= 0) {
+                    // The leading "./" keeps this name apart from a file whose name really has percent signs.
+                    name = "./" + inputs.toUri().relativize(file.toUri()).getRawPath();
+                    undecodable.put(name, relative);
+                }
+                (isInput ? names : others).add(name);
                 return FileVisitResult.CONTINUE;
             }
         });
@@ -59,7 +73,7 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
         others.sort(null);
         StringBuilder edition = new StringBuilder();
         for (String name : names) {
-            BasicFileAttributes of = Files.readAttributes(inputs.resolve(name), BasicFileAttributes.class);
+            BasicFileAttributes of = Files.readAttributes(resolve(inputs, name, undecodable), BasicFileAttributes.class);
             edition.append(of.size())
                     .append(' ')
                     .append(of.lastModifiedTime())
@@ -67,12 +81,17 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
                     .append(name)
                     .append('\n');
         }
-        return new FolderUnits(inputs, results, List.copyOf(names), List.copyOf(others), edition.toString());
+        return new FolderUnits(inputs, results, List.copyOf(names), List.copyOf(others), edition.toString(), Map.copyOf(undecodable));
+    }
+
+    private static Path resolve(Path folder, String name, Map<String, Path> undecodable) {
+        Path exact = undecodable.get(name);
+        return exact == null ? folder.resolve(name) : folder.resolve(exact);
     }
 
     @Override
     public byte[] input(String name) throws IOException {
-        Path file = inputs.resolve(name);
+        Path file = resolve(inputs, name, undecodable);
         if (Files.size(file) > INPUT_MAX) {
             throw new IOException("an input has up to 1 GiB, not " + Files.size(file) + " bytes");
         }
@@ -81,7 +100,7 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
 
     @Override
     public void keep(String name, byte[] result) throws IOException {
-        Path to = results.resolve(name);
+        Path to = resolve(results, name, undecodable);
         Files.createDirectories(to.toAbsolutePath().getParent());
         Path part = results.resolve(PART + PARTS.getAndIncrement());
         try {
@@ -94,12 +113,12 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
 
     @Override
     public void forget(String name) throws IOException {
-        Files.deleteIfExists(results.resolve(name));
+        Files.deleteIfExists(resolve(results, name, undecodable));
     }
 
     @Override
     public boolean has(String name) {
-        return Files.isRegularFile(results.resolve(name));
+        return Files.isRegularFile(resolve(results, name, undecodable));
     }
 
     @Override
