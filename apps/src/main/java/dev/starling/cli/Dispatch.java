@@ -170,14 +170,14 @@ final class Dispatch {
         String name = line.getCommandSpec().qualifiedName();
         Console.write(
                 shell,
-                TerminalText.block(name + ": " + e.getMessage() + Suggestions.forOption(e)) + "\nTry '" + name
+                TerminalText.inline(name + ": " + e.getMessage() + Suggestions.forOption(e)) + "\nTry '" + name
                         + " --help'.\n");
         tellPrograms(e.getMessage() + Suggestions.forOption(e));
         return ExitCode.USAGE;
     }
 
     private int failure(String sentence) {
-        Console.write(shell, TerminalText.block(commandName + ": " + sentence) + "\n");
+        Console.write(shell, TerminalText.inline(commandName + ": " + sentence) + "\n");
         tellPrograms(sentence);
         return ExitCode.FAILED;
     }
@@ -198,7 +198,9 @@ final class Dispatch {
         if (!shell.variable("STARLING_DEBUG").isEmpty()) {
             defect.printStackTrace(new PrintWriter(stack));
         }
-        return failure("internal error, a defect of Starling: " + defect
-                + "\nRun it again with STARLING_DEBUG=1 for the" + " stack, and please report it.\n" + stack);
+        int code = failure("internal error, a defect of Starling: " + defect
+                + ". Run it again with STARLING_DEBUG=1 for the stack, and please report it.");
+        Console.write(shell, TerminalText.block(stack.toString()));
+        return code;
     }
 }

@@ -71,6 +71,15 @@ public final class Texts {
         return text.substring(from, to);
     }
 
+    /**
+     * Cleans a code, an address, a link or an ID that a person has pasted. Removes surrounding white space, quotes, angle brackets and
+     * sentence punctuation, invisible characters, and line breaks with their indentation. Not for secrets or file names, in which every
+     * character counts.
+     */
+    public static String pasted(String text) {
+        return Pasted.clean(text);
+    }
+
     private static boolean isAround(char c) {
         // No-break blanks and those without width are no white space to Java.
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == MARK || c == '\u200b';

@@ -27,7 +27,7 @@ public final class Addresses {
 
     /** As it was meant: without what a copy brings along, and with protocols in lower case. */
     private static String tidy(String address) {
-        String bare = Texts.stripped(address);
+        String bare = Texts.pasted(address);
         return bare.startsWith("/")
                 ? PROTOCOL.matcher(bare).replaceAll(name -> name.group().toLowerCase(Locale.ROOT))
                 : bare;

@@ -1,5 +1,6 @@
 package dev.starling.wormhole;
 
+import dev.starling.text.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,10 @@ import java.util.regex.Pattern;
  */
 public record Code(String text) {
     private static final Pattern FORM = Pattern.compile("[0-9]+(-[^ ]*)?");
+    /** What Starling and magic-wormhole print before a code. */
+    private static final Pattern LABEL = Pattern.compile(
+            "(?i)^(\\$ )?((wormhole )?code( is)?:|(\\S*/)?(starling|wormhole\\S*) (get|receive|recv|rx)) *");
+
     private static final int CHARS_MAX = 200;
 
     /** Checks the form. */
@@ -35,15 +40,20 @@ public record Code(String text) {
     }
 
     /**
-     * A code as people type it or paste it from a message: with spaces around it, or in place of dashes, and in capitals. One that somebody has made up himself
+     * A code as people type it or paste it from a message: in quotes, with its label or command, with spaces in place of dashes, or in capitals. One that somebody has made up himself
      * stays as it is. A tab behind the beginning of a word stands for its rest, as at magic-wormhole's prompt.
      */
     public static Code typed(String typed) {
-        String text = completed(typed.stripLeading()).strip();
-        String usual = text.toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
-        boolean made =
-                isValid(usual) && !words(usual).isEmpty() && unknown(usual).isEmpty();
-        return new Code(made ? usual : text);
+        String literal = Texts.stripped(completed(typed.stripLeading()));
+        String cleaned = Texts.pasted(LABEL.matcher(Texts.pasted(literal)).replaceFirst(""));
+        // A line break may stand between two words or within one.
+        for (String candidate : List.of(literal, cleaned, Texts.pasted(literal.replaceAll("\\R", " ")))) {
+            String usual = candidate.toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015\u2212_-]+", "-");
+            if (isValid(usual) && !words(usual).isEmpty() && unknown(usual).isEmpty()) {
+                return new Code(usual);
+            }
+        }
+        return new Code(isValid(literal) || !isValid(cleaned) ? literal : cleaned);
     }
 
     private static String completed(String typed) {

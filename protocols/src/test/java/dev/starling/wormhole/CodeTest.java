@@ -54,6 +54,14 @@ class CodeTest {
         "7–crossover–clockwork, 7-crossover-clockwork",
         "7-CROSSOVER-CLOCKWORK, 7-crossover-clockwork",
         "7_crossover_clockwork, 7-crossover-clockwork",
+        "code: 7-crossover-clockwork, 7-crossover-clockwork",
+        "starling get 7-crossover-clockwork, 7-crossover-clockwork",
+        "`wormhole receive 7-crossover-clockwork`, 7-crossover-clockwork",
+        "Wormhole code is: “7-crossover-clockwork”., 7-crossover-clockwork",
+        "<7\u2011crossover\u2011clockwork>\u00a0, 7-crossover-clockwork",
+        "7-cross\u00adover-clockwork\u200b, 7-crossover-clockwork",
+        "code: 7-My-Secret, 7-My-Secret",
+        "7-My-Secret!, 7-My-Secret!",
         "7-My-Secret, 7-My-Secret"
     })
     void people_type_it_in_their_own_ways(String typed, String code) {

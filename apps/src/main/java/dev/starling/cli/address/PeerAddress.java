@@ -14,7 +14,7 @@ public final class PeerAddress implements ITypeConverter<Multiaddr> {
 
     @Override
     public Multiaddr convert(String text) {
-        String bare = Texts.stripped(text);
+        String bare = Texts.pasted(text);
         String id = bare.startsWith(ID) ? bare.substring(ID.length()) : bare;
         if (id.isEmpty() || id.contains("/") || id.contains(":") || id.contains(".")) {
             return new StreamAddress().convert(text);

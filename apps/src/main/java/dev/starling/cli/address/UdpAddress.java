@@ -23,6 +23,9 @@ import picocli.CommandLine.TypeConversionException;
  * @param port the port beside the name
  */
 public record UdpAddress(String text, @Nullable Endpoint known, String host, int port) {
+    /** STUN servers are often written as a URI (RFC 7064). */
+    private static final Pattern STUN_SCHEME = Pattern.compile("(?i)^stun:(?://)?(?=.*:)");
+
     private static final Pattern MULTIADDR_NAME =
             Pattern.compile("(?i)/dns[46]?/([^/]+)/udp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
@@ -53,7 +56,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
      * @throws PeerException with BAD_ADDRESS
      */
     public static UdpAddress parse(String given) {
-        String text = Texts.stripped(given);
+        String text = STUN_SCHEME.matcher(Texts.pasted(given)).replaceFirst("");
         Matcher name = MULTIADDR_NAME.matcher(text);
         if (!name.matches()) {
             name = HOST_PORT_NAME.matcher(text);

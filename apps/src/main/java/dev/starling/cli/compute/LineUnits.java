@@ -58,15 +58,12 @@ final class LineUnits implements Units {
     static LineUnits of(Path file, Path folder) throws IOException {
         List<String> lines = new ArrayList<>();
         try (InputStream in = Files.newInputStream(file)) {
-            Lines input = new Lines(in);
+            Lines input = Lines.withAnyEnding(in);
             for (Lines.Line line = input.next(); line != null; line = input.next()) {
                 if (line.problem() != Lines.Problem.NONE) {
                     throw new CommandFailed(file + ", line " + (lines.size() + 1) + ": " + line.problem().text);
                 }
-                lines.add(
-                        line.text().endsWith("\r")
-                                ? line.text().substring(0, line.text().length() - 1)
-                                : line.text());
+                lines.add(line.text());
             }
         }
         Files.createDirectories(folder);

@@ -1,21 +1,29 @@
 package dev.starling.cli.find;
 
 import dev.starling.encoding.Cid;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Content and names as people copy them: {@code ipfs://…}, {@code /ipfs/…/}, or the bare id. */
+/** Content and names as people copy them: {@code ipfs://…}, {@code /ipfs/…/}, a gateway's URL, or the bare id. */
 final class ContentLink {
     private static final String CONTENT = "/ipfs/";
+    private static final String KIND = "(?<kind>ip[fn]s)";
+    private static final String PATH = "(?<path>(?:/[^?#]*)?)(?:[?#].*)?";
+    private static final Pattern SCHEME_LINK = Pattern.compile("(?i)" + KIND + "://(?<id>[^/?#]+)" + PATH);
+    private static final Pattern SUBDOMAIN_GATEWAY =
+            Pattern.compile("(?i)https?://(?<id>[a-z0-9]{30,})\\." + KIND + "\\.[^/?#]+" + PATH);
+    private static final Pattern PATH_GATEWAY = Pattern.compile("(?i)https?://[^/?#]+/" + KIND + "/(?<id>[^/?#]+)" + PATH);
 
     private ContentLink() {}
 
-    /** With {@code /ipfs/} or {@code /ipns/} in place of a scheme, and without a slash at the end. */
+    /** Converts a link to {@code /ipfs/…} or {@code /ipns/…}, without a query, a fragment or a final slash. Other text stays. */
     static String path(String text) {
         String path = text;
-        for (String scheme : new String[] {"ipfs", "ipns"}) {
-            String before = scheme + "://";
-            if (path.regionMatches(true, 0, before, 0, before.length())) {
-                path = "/" + scheme + "/" + path.substring(before.length());
-            }
+        Matcher link = SCHEME_LINK.matcher(text);
+        if (link.matches() || link.usePattern(SUBDOMAIN_GATEWAY).matches() || link.usePattern(PATH_GATEWAY).matches()) {
+            String id = link.group("id");
+            path = "/" + link.group("kind").toLowerCase(Locale.ROOT) + "/" + id + link.group("path");
         }
         return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
@@ -32,9 +40,13 @@ final class ContentLink {
     static Cid cid(String path) {
         String id = isContent(path) ? path.substring(CONTENT.length()) : path;
         int end = id.indexOf('/');
+        if (!isContent(path) && id.matches("[^:]*[/.].*") && !id.matches("[A-Za-z0-9]{30,}/.*")) {
+            throw new IllegalArgumentException(
+                    "it looks like the name of a file; compute the file's CID first, for example with 'ipfs add --only-hash FILE'");
+        }
         if (end > 0) {
             throw new IllegalArgumentException(
-                    "who has a file has the whole, so leave out \"" + id.substring(end) + "\"");
+                    "providers are recorded for a whole CID and not for a path in it, so leave out \"" + id.substring(end) + "\"");
         }
         return Cid.parse(id);
     }

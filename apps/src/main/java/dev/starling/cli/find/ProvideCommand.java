@@ -131,7 +131,7 @@ public final class ProvideCommand extends CliCommand {
 
         @Override
         public Cid convert(String text) {
-            String bare = Texts.stripped(text);
+            String bare = Texts.pasted(text);
             try {
                 return ContentLink.cid(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {

@@ -67,7 +67,7 @@ public final class PublishNameCommand extends CliCommand {
         if (given == null) {
             throw usage("what is the name to stand for? Say a path, such as /ipfs/bafkrei…");
         }
-        String bare = ContentLink.path(Texts.stripped(given));
+        String bare = ContentLink.path(Texts.pasted(given));
         if (bare.startsWith("/")) {
             return bare;
         }

@@ -59,7 +59,7 @@ public final class ResolveNameCommand extends CliCommand {
 
         @Override
         public PeerId convert(String text) {
-            String bare = Texts.stripped(text);
+            String bare = Texts.pasted(text);
             try {
                 return IpnsName.parse(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {

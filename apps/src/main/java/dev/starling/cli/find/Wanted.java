@@ -27,7 +27,7 @@ sealed interface Wanted {
 
         @Override
         public Wanted convert(String text) {
-            String bare = Texts.stripped(text);
+            String bare = Texts.pasted(text);
             try {
                 return wanted(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {

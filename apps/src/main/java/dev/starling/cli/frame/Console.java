@@ -2,6 +2,7 @@ package dev.starling.cli.frame;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +58,14 @@ public final class Console {
         editor = above;
     }
 
-    /** A sentence beside the results, on stderr. */
+    /** Prints one line on stderr. A line break in it is escaped, because the sentence may quote a remote peer. */
     public void note(String sentence) {
-        String line = commandName + ": " + TerminalText.block(sentence) + "\n";
+        note(List.of(sentence));
+    }
+
+    /** Prints several lines on stderr. */
+    public void note(List<String> lines) {
+        String line = commandName + ": " + TerminalText.lines(lines) + "\n";
         Consumer<String> above = editor;
         if (above != null && shell.errIsTerminal()) {
             above.accept(line);

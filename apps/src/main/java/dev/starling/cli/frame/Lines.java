@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines from a stream, none longer than a limit: of UTF-8 with or without a byte-order mark, or of UTF-16 with one, which is
- * what PowerShell writes.
+ * Lines from a stream, none longer than a limit: of UTF-8 with or without a byte-order mark, or of UTF-16, which is
+ * what PowerShell writes. UTF-16 without a mark is recognized if it starts with two Latin-1 characters.
  */
 public final class Lines {
     public static final int BYTES_MAX = 1 << 20;
@@ -46,8 +46,22 @@ public final class Lines {
     private int end;
     private boolean begun;
 
+    private final boolean splitsAtCarriageReturn;
+    private boolean afterCarriageReturn;
+
+    /** Reads lines that end with LF. A CR before it stays in the line. */
     public Lines(InputStream in) {
+        this(in, false);
+    }
+
+    private Lines(InputStream in, boolean splitsAtCarriageReturn) {
         this.in = in;
+        this.splitsAtCarriageReturn = splitsAtCarriageReturn;
+    }
+
+    /** Reads records or commands, which may end with LF, CRLF or CR. */
+    public static Lines withAnyEnding(InputStream in) {
+        return new Lines(in, true);
     }
 
     /** The next line; null at the end of the stream. A last line needs no end. */
@@ -64,9 +78,14 @@ public final class Lines {
             if (at == end && !fill()) {
                 return any ? line(line, length) : null;
             }
-            any = true;
             byte b = buffer[at++];
-            if (b == '\n') {
+            boolean endsCrlf = afterCarriageReturn && b == '\n';
+            afterCarriageReturn = splitsAtCarriageReturn && b == '\r';
+            if (endsCrlf) {
+                continue;
+            }
+            any = true;
+            if (b == '\n' || afterCarriageReturn) {
                 return line(line, length);
             }
             if (length < BYTES_MAX) {
@@ -112,12 +131,22 @@ public final class Lines {
         if (length == 3 && (buffer[1] & 0xff) == 0xbb && (buffer[2] & 0xff) == 0xbf) {
             at = 3;
         } else if (length == 2 && first + (buffer[1] & 0xff) == 0xff + 0xfe && first != (buffer[1] & 0xff)) {
-            Charset charset = first == 0xff ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
-            InputStream rest =
-                    new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOfRange(buffer, 2, end)), in);
-            in = new Recoded(new InputStreamReader(rest, charset));
-            at = end;
+            recode(first == 0xff ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE, 2);
+        } else if (end >= 4 && isLatinInUtf16(0, 1)) {
+            recode(StandardCharsets.UTF_16LE, 0);
+        } else if (end >= 4 && isLatinInUtf16(1, 0)) {
+            recode(StandardCharsets.UTF_16BE, 0);
         }
+    }
+
+    private boolean isLatinInUtf16(int low, int high) {
+        return buffer[low] != 0 && buffer[high] == 0 && buffer[low + 2] != 0 && buffer[high + 2] == 0;
+    }
+
+    private void recode(Charset charset, int from) {
+        InputStream rest = new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOfRange(buffer, from, end)), in);
+        in = new Recoded(new InputStreamReader(rest, charset));
+        at = end;
     }
 
     /** Another encoding as UTF-8. */
@@ -173,6 +202,10 @@ public final class Lines {
 
     /** Whether more can be had without waiting. */
     public boolean hasBuffered() throws IOException {
+        if (afterCarriageReturn && at < end && buffer[at] == '\n') {
+            afterCarriageReturn = false;
+            at++;
+        }
         return at < end || in.available() > 0;
     }
 }

@@ -29,11 +29,28 @@ public final class SecretFile {
         if (secret.isEmpty()) {
             throw new CommandFailed("the secret file " + file + " is empty");
         }
+        return checked(secret, "the secret in " + file, command);
+    }
+
+    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string. */
+    public static String fromEnvironment(CliCommand command) {
+        return checked(withoutLineEnds(command.shell().variable("STARLING_SECRET")), "STARLING_SECRET", command);
+    }
+
+    /** Warns of white space around a secret. It stays a part of the secret, because existing groups may depend on it. */
+    public static String checked(String secret, String source, CliCommand command) {
+        if (!Texts.stripped(secret).equals(secret)) {
+            Console.write(
+                    command.shell(),
+                    TerminalText.inline("note: " + source + " begins or ends with a blank or an empty line. That is a part of the"
+                                    + " secret, so remove it unless the other peers have it too.")
+                            + "\n");
+        }
         return secret;
     }
 
     /** Editors, templates and mounted files add line ends that nobody sees. */
-    public static String withoutLineEnds(String text) {
+    private static String withoutLineEnds(String text) {
         int end = text.length();
         while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {
             end--;

@@ -1,5 +1,8 @@
 package dev.starling.cli.frame;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * Text from other peers made safe for a terminal: whatever could move the cursor, set a title, answer back as if typed,
  * hide or turn round other text is shown as a visible escape ({@code \x1b}, {@code \}{@code u202e}). Every string that
@@ -16,6 +19,11 @@ public final class TerminalText {
     /** Several lines: {@code \n} and tabs stay what they are. */
     public static String block(String text) {
         return quote(text, true);
+    }
+
+    /** Joins lines. Line breaks within them are escaped, so that quoted text cannot forge a line. */
+    public static String lines(List<String> lines) {
+        return lines.stream().map(TerminalText::inline).collect(Collectors.joining("\n"));
     }
 
     /** One line of at most {@code charactersMax} characters, the last of them {@code …} where something is left out. */

@@ -67,24 +67,12 @@ final class ClusterOptions {
             if (secret.text.isEmpty()) {
                 throw command.usage("--secret is empty; leave it out to use the name as the secret");
             }
-            return noted(secret.text, "--secret", command);
+            return SecretFile.checked(secret.text, "--secret", command);
         }
         if (secret.file != null) {
-            return noted(SecretFile.read(secret.file, command), "the secret in " + secret.file, command);
+            return SecretFile.read(secret.file, command);
         }
-        String variable = SecretFile.withoutLineEnds(command.shell().variable("STARLING_SECRET"));
-        return variable.isEmpty() ? name : noted(variable, "STARLING_SECRET", command);
-    }
-
-    /** A blank may be meant, and is a part of the secret; whoever did not mean it would never find out. */
-    private static String noted(String secret, String where, CliCommand command) {
-        if (!Texts.stripped(secret).equals(secret)) {
-            Console.write(
-                    command.shell(),
-                    TerminalText.block("note: " + where
-                                    + " begins or ends with a blank, which is a part of it: others need it, too")
-                            + "\n");
-        }
-        return secret;
+        String variable = SecretFile.fromEnvironment(command);
+        return variable.isEmpty() ? name : variable;
     }
 }

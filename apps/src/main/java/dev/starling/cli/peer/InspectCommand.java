@@ -79,7 +79,7 @@ public final class InspectCommand extends CliCommand {
     }
 
     private void readAll(Output out) {
-        Lines lines = new Lines(shell().in());
+        Lines lines = Lines.withAnyEnding(shell().in());
         try {
             for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
                 switch (line.problem()) {

@@ -183,7 +183,7 @@ public final class GetCommand extends CliCommand {
     /** @param told what the sender learns */
     private static CommandFailed postponed(Getting getting, String told, String why) {
         return new CommandFailed(
-                why + (getting.postpone(told) ? "\nThe code still serves." : "\nThat needs a new code."));
+                why + (getting.postpone(told) ? " The code still serves." : " That needs a new code."));
     }
 
     private static String question(FileDoor.Place named, FileDoor.Place to) {

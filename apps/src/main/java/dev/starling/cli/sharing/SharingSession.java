@@ -162,7 +162,7 @@ final class SharingSession {
     }
 
     private void read(Network network, boolean shares) {
-        Lines input = new Lines(shell.in());
+        Lines input = Lines.withAnyEnding(shell.in());
         boolean any = false;
         try {
             for (Lines.Line line = input.next(); line != null; line = input.next()) {
@@ -199,10 +199,10 @@ final class SharingSession {
         String[] words = line.split("\\s+", 2);
         switch (words[0]) {
             case "quit", "exit" -> stop.with(ExitCode.DONE);
-            case "help" -> console.note("what can be asked:\n" + HELP);
+            case "help" -> console.note(("what can be asked:\n" + HELP).lines().toList());
             case "peers" -> {
                 List<String> peers = network.peers();
-                console.note(peers.isEmpty() ? "nobody is connected" : String.join("\n", peers));
+                console.note(peers.isEmpty() ? List.of("nobody is connected") : peers);
             }
             case "search" -> {
                 if (words.length < 2) {

@@ -78,7 +78,7 @@ final class GatheredShares implements Crew.Hand {
     }
 
     private void read(InputStream in) throws IOException {
-        Lines lines = new Lines(in);
+        Lines lines = Lines.withAnyEnding(in);
         for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
             try {
                 JsonNode node =

@@ -76,7 +76,7 @@ final class TestbedConsole {
     }
 
     private void read() {
-        Lines input = new Lines(shell.in());
+        Lines input = Lines.withAnyEnding(shell.in());
         try {
             for (Lines.Line line = input.next(); line != null && !quit; line = input.next()) {
                 String text = Texts.stripped(line.text());
@@ -104,7 +104,7 @@ final class TestbedConsole {
         }
         switch (line) {
             case "quit", "exit" -> quit = true;
-            case "help" -> console.note("what can be asked:\n" + HELP);
+            case "help" -> console.note(("what can be asked:\n" + HELP).lines().toList());
             case "status" -> status();
             default -> tell(line, testbed().submit(line).join());
         }
@@ -121,7 +121,7 @@ final class TestbedConsole {
     private void tell(String line, ControlAnswer answer) {
         progress.clear();
         if (!answer.ok()) {
-            console.note(answer.text());
+            console.note(List.of(answer.text().split("\n", -1)));
         } else if (line.equals("ping")) {
             TestbedCommand.summary(console, testbed().fresh().join().summary());
         } else {

@@ -134,7 +134,7 @@ final class TestbedOverlay {
     }
 
     private void read() {
-        Lines input = new Lines(shell.in());
+        Lines input = Lines.withAnyEnding(shell.in());
         try {
             for (Lines.Line line = input.next(); line != null; line = input.next()) {
                 String text = Texts.stripped(line.text());
@@ -168,7 +168,7 @@ final class TestbedOverlay {
         try {
             switch (wish.line) {
                 case "quit", "exit" -> quit = true;
-                case "help" -> console.note("what can be asked:" + HELP);
+                case "help" -> console.note(("what can be asked:" + HELP).lines().toList());
                 case "status" -> summary(job.summary());
                 default -> wish.answer.complete(obey(job, OverlayControl.parse(wish.line)));
             }

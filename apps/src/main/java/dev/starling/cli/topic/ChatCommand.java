@@ -162,7 +162,7 @@ public final class ChatCommand extends CliCommand {
         if (secret != null) {
             return SecretFile.read(secret, this);
         }
-        String variable = SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
+        String variable = SecretFile.fromEnvironment(this);
         return variable.isEmpty() ? otherwise : variable;
     }
 

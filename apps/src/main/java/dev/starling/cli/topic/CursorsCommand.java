@@ -133,7 +133,7 @@ public final class CursorsCommand extends CliCommand {
         ice.check(this);
         String password = secret != null
                 ? SecretFile.read(secret, this)
-                : SecretFile.withoutLineEnds(shell().variable("STARLING_SECRET"));
+                : SecretFile.fromEnvironment(this);
         if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
             throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
                     + password.length() + " characters; browsers come in with at most "
