@@ -55,16 +55,39 @@ final class LineUnits implements Units {
         }
     }
 
+    private static List<Lines.Line> read(Path file) throws IOException {
+        List<Lines.Line> lines;
+        try (InputStream in = Files.newInputStream(file)) {
+            lines = all(new Lines(in));
+        }
+        // A CR ends a record only in a file that does not use LF for that. A pipe cannot be read twice.
+        if (lines.size() != 1 || !Files.isRegularFile(file)) {
+            return lines;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return all(Lines.withAnyEnding(in));
+        }
+    }
+
+    private static List<Lines.Line> all(Lines input) throws IOException {
+        List<Lines.Line> lines = new ArrayList<>();
+        for (Lines.Line line = input.next(); line != null; line = input.next()) {
+            lines.add(line);
+            if (line.problem() != Lines.Problem.NONE) {
+                break;
+            }
+        }
+        return lines;
+    }
+
     static LineUnits of(Path file, Path folder) throws IOException {
         List<String> lines = new ArrayList<>();
-        try (InputStream in = Files.newInputStream(file)) {
-            Lines input = Lines.withAnyEnding(in);
-            for (Lines.Line line = input.next(); line != null; line = input.next()) {
-                if (line.problem() != Lines.Problem.NONE) {
-                    throw new CommandFailed(file + ", line " + (lines.size() + 1) + ": " + line.problem().text);
-                }
-                lines.add(line.text());
+        for (Lines.Line line : read(file)) {
+            if (line.problem() != Lines.Problem.NONE) {
+                throw new CommandFailed(file + ", line " + (lines.size() + 1) + ": " + line.problem().text);
             }
+            String text = line.text();
+            lines.add(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
         }
         Files.createDirectories(folder);
         Path whole = folder.resolve(file.getFileName().toString());

@@ -67,7 +67,9 @@ public final class PublishNameCommand extends CliCommand {
         if (given == null) {
             throw usage("what is the name to stand for? Say a path, such as /ipfs/bafkrei…");
         }
-        String bare = ContentLink.path(Texts.pasted(given));
+        String literal = ContentLink.path(Texts.stripped(given));
+        // Every character of a file name below the CID counts, also a final full stop.
+        String bare = literal.matches("(?s)(/ip[fn]s/)?\\w[^/]*/.+") ? literal : ContentLink.path(Texts.pasted(given));
         if (bare.startsWith("/")) {
             return bare;
         }

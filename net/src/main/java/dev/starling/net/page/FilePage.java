@@ -224,7 +224,7 @@ public final class FilePage implements AutoCloseable {
             return;
         }
         if (exchange.header("origin")
-                .filter(origin -> !GUARD.allowsOrigin(origin, host))
+                .filter(origin -> !GUARD.allowsOrigin(origin, host) && !origin.equals("https://" + host))
                 .isPresent()) {
             say(exchange, 403, "Requests from other pages are not answered.");
             return;

@@ -25,7 +25,7 @@ final class FileJournal implements Journal {
 
     /** Guards the file and the next three fields. It is taken before {@link #lock}. */
     private final ReentrantLock fileLock = new ReentrantLock();
-    /** Where the intact frames end. */
+    /** Where the next frame belongs. */
     private long length = UNKNOWN;
     /** Whether the folder's entry for the file is known to be durable. */
     private boolean linked;
@@ -94,8 +94,7 @@ final class FileJournal implements Journal {
             warnings.accept("some entries in " + path() + " are damaged and were skipped; "
                     + content.entries().size() + " are intact.");
         }
-        // The unfinished end of an interrupted append is overwritten, but damaged frames are preserved.
-        length = content.damaged() ? file.length : content.length();
+        length = content.length();
         return content.entries();
     }
 

@@ -23,7 +23,7 @@ final class JournalFormat {
     /**
      * The content of a file.
      *
-     * @param length where the last intact frame ends
+     * @param length where the next frame belongs: after all damage, but in place of the unfinished end of an interrupted append
      * @param damaged whether bytes were skipped that an interrupted append does not explain
      */
     record Content(List<Bytes> entries, int length, boolean damaged) {}
@@ -70,7 +70,8 @@ final class JournalFormat {
                 end = at;
             }
         }
-        return new Content(entries, end, damaged);
+        // A header that is cut off, or whose entry is, starts at the place where the loop has stopped.
+        return new Content(entries, damaged ? at : end, damaged);
     }
 
     private static int checksum(byte[] bytes, int offset, int length) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.starling.core.Bytes;
+import dev.starling.peer.journal.Journal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,6 +100,19 @@ class FileJournalTest {
             warnings.clear();
             assertThat(open(folder).entries()).hasSize(2).isSubsetOf(FIRST, SECOND, THIRD);
             assertThat(warnings).singleElement().asString().contains("damaged", "2 are intact");
+        }
+    }
+
+    @Test
+    void an_entry_that_follows_damage_and_an_interrupted_append_is_read_again() throws IOException {
+        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND, Bytes.utf8("x".repeat(100))));
+        whole[Journal.ENTRY_OVERHEAD_BYTES]++;
+        for (int length = JournalFormat.encode(List.of(FIRST, SECOND)).length; length < whole.length; length++) {
+            folder.plant("journal", Arrays.copyOf(whole, length));
+            FileJournal journal = open(folder);
+            journal.append(THIRD);
+            journal.write();
+            assertThat(open(folder).entries()).containsExactly(SECOND, THIRD);
         }
     }
 
