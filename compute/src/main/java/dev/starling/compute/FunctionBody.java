@@ -113,7 +113,8 @@ final class FunctionBody {
                 throw new ProgramRefused("a function of it has more than " + LOCALS_MAX + " variables");
             }
             if (type == V128) {
-                throw new ProgramRefused("it uses vectors (SIMD), whose results may differ: build it without -msimd128");
+                throw new ProgramRefused(
+                        "it uses vectors (SIMD), whose results may differ: build it without -msimd128");
             }
             if (type < F64 && type != 0x70) {
                 throw new ProgramRefused("it uses values that are neither numbers nor functions");

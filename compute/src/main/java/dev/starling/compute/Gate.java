@@ -95,11 +95,13 @@ final class Gate {
             magic = (magic << 8) | (all.more() ? all.u8() : 0);
         }
         if (magic >>> Integer.SIZE == MAGIC >>> Integer.SIZE && (magic & 0xffff) == COMPONENT_LAYER) {
-            throw new ProgramRefused("it is a WebAssembly component, as the target wasm32-wasip2 produces, and only core modules"
-                    + " run here: build it for wasm32-wasip1");
+            throw new ProgramRefused(
+                    "it is a WebAssembly component, as the target wasm32-wasip2 produces, and only core modules"
+                            + " run here: build it for wasm32-wasip1");
         }
         if (magic != MAGIC) {
-            throw new ProgramRefused("it is no WebAssembly module: build it for wasm32-wasip1 (wasm32-wasi in older compilers)");
+            throw new ProgramRefused(
+                    "it is no WebAssembly module: build it for wasm32-wasip1 (wasm32-wasi in older compilers)");
         }
         long size = 0;
         while (all.more()) {
@@ -275,8 +277,9 @@ final class Gate {
         ByteInput ahead = new ByteInput(module, in.at(), in.at() + in.left());
         long initialPages = ahead.u8() <= 1 ? ahead.u32() : 0;
         if (initialPages > pagesMax) {
-            throw new ProgramRefused("it starts with " + initialPages + " pages of memory (of 64 KiB each), more than the limit of "
-                    + pagesMax + ": allow it with --memory " + Math.ceilDiv(initialPages, PAGES_PER_MIB) + "MiB");
+            throw new ProgramRefused("it starts with " + initialPages
+                    + " pages of memory (of 64 KiB each), more than the limit of " + pagesMax
+                    + ": allow it with --memory " + Math.ceilDiv(initialPages, PAGES_PER_MIB) + "MiB");
         }
         limits(in, out, pagesMax, "pages of memory (of 64 KiB each)");
         ends(in);

@@ -32,7 +32,10 @@ final class Pasted {
                 break;
             }
         }
-        return joined.substring(from, to).replace('\u00a0', ' ').replace('\u2010', '-').replace('\u2011', '-');
+        return joined.substring(from, to)
+                .replace('\u00a0', ' ')
+                .replace('\u2010', '-')
+                .replace('\u2011', '-');
     }
 
     private static boolean isBlank(char c) {

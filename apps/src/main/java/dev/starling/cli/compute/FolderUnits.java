@@ -21,7 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param others what is in the folder and no input: hidden files, as systems make them, and what is no file
  * @param undecodable the relative paths that no string can name because they are not valid UTF-8, by their percent-encoded names
  */
-record FolderUnits(Path inputs, Path results, List<String> names, List<String> others, String edition, Map<String, Path> undecodable)
+record FolderUnits(
+        Path inputs,
+        Path results,
+        List<String> names,
+        List<String> others,
+        String edition,
+        Map<String, Path> undecodable)
         implements Units {
     private static final long INPUT_MAX = 1L << 30;
     /** Hidden, and so never the name of a result. */
@@ -73,7 +79,8 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
         others.sort(null);
         StringBuilder edition = new StringBuilder();
         for (String name : names) {
-            BasicFileAttributes of = Files.readAttributes(resolve(inputs, name, undecodable), BasicFileAttributes.class);
+            BasicFileAttributes of =
+                    Files.readAttributes(resolve(inputs, name, undecodable), BasicFileAttributes.class);
             edition.append(of.size())
                     .append(' ')
                     .append(of.lastModifiedTime())
@@ -81,7 +88,8 @@ record FolderUnits(Path inputs, Path results, List<String> names, List<String> o
                     .append(name)
                     .append('\n');
         }
-        return new FolderUnits(inputs, results, List.copyOf(names), List.copyOf(others), edition.toString(), Map.copyOf(undecodable));
+        return new FolderUnits(
+                inputs, results, List.copyOf(names), List.copyOf(others), edition.toString(), Map.copyOf(undecodable));
     }
 
     private static Path resolve(Path folder, String name, Map<String, Path> undecodable) {

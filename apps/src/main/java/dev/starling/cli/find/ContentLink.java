@@ -13,7 +13,8 @@ final class ContentLink {
     private static final Pattern SCHEME_LINK = Pattern.compile("(?i)" + KIND + "://(?<id>[^/?#]+)" + PATH);
     private static final Pattern SUBDOMAIN_GATEWAY =
             Pattern.compile("(?i)https?://(?<id>[a-z0-9]{30,})\\." + KIND + "\\.[^/?#]+" + PATH);
-    private static final Pattern PATH_GATEWAY = Pattern.compile("(?i)https?://[^/?#]+/" + KIND + "/(?<id>[^/?#]+)" + PATH);
+    private static final Pattern PATH_GATEWAY =
+            Pattern.compile("(?i)https?://[^/?#]+/" + KIND + "/(?<id>[^/?#]+)" + PATH);
 
     private ContentLink() {}
 
@@ -21,7 +22,9 @@ final class ContentLink {
     static String path(String text) {
         String path = text;
         Matcher link = SCHEME_LINK.matcher(text);
-        if (link.matches() || link.usePattern(SUBDOMAIN_GATEWAY).matches() || link.usePattern(PATH_GATEWAY).matches()) {
+        if (link.matches()
+                || link.usePattern(SUBDOMAIN_GATEWAY).matches()
+                || link.usePattern(PATH_GATEWAY).matches()) {
             String id = link.group("id");
             path = "/" + link.group("kind").toLowerCase(Locale.ROOT) + "/" + id + link.group("path");
         }
@@ -46,7 +49,8 @@ final class ContentLink {
         }
         if (end > 0) {
             throw new IllegalArgumentException(
-                    "providers are recorded for a whole CID and not for a path in it, so leave out \"" + id.substring(end) + "\"");
+                    "providers are recorded for a whole CID and not for a path in it, so leave out \""
+                            + id.substring(end) + "\"");
         }
         return Cid.parse(id);
     }

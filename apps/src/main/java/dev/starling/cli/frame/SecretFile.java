@@ -42,7 +42,8 @@ public final class SecretFile {
         if (!Texts.stripped(secret).equals(secret)) {
             Console.write(
                     command.shell(),
-                    TerminalText.inline("note: " + source + " begins or ends with a blank or an empty line. That is a part of the"
+                    TerminalText.inline("note: " + source
+                                    + " begins or ends with a blank or an empty line. That is a part of the"
                                     + " secret, so remove it unless the other peers have it too.")
                             + "\n");
         }

@@ -1,11 +1,8 @@
 package dev.starling.cli.peer;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.SecretFile;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.srp.ClusterKeys;
-import dev.starling.text.Texts;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;

@@ -168,7 +168,8 @@ final class TestbedOverlay {
         try {
             switch (wish.line) {
                 case "quit", "exit" -> quit = true;
-                case "help" -> console.note(("what can be asked:" + HELP).lines().toList());
+                case "help" ->
+                    console.note(("what can be asked:" + HELP).lines().toList());
                 case "status" -> summary(job.summary());
                 default -> wish.answer.complete(obey(job, OverlayControl.parse(wish.line)));
             }

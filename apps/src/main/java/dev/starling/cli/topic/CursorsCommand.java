@@ -131,9 +131,7 @@ public final class CursorsCommand extends CliCommand {
         settings.check(this);
         check();
         ice.check(this);
-        String password = secret != null
-                ? SecretFile.read(secret, this)
-                : SecretFile.fromEnvironment(this);
+        String password = secret != null ? SecretFile.read(secret, this) : SecretFile.fromEnvironment(this);
         if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
             throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
                     + password.length() + " characters; browsers come in with at most "

@@ -18,7 +18,8 @@ class SavedFormsTest {
     @Test
     void records_are_the_same_with_every_line_ending_and_encoding() throws IOException {
         for (String ending : List.of("\n", "\r\n", "\r")) {
-            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            for (Charset charset :
+                    List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
                 for (String mark : List.of("", "\ufeff")) {
                     String text = mark + String.join(ending, "10", "", "grün", "");
                     Lines lines = Lines.withAnyEnding(new ByteArrayInputStream(text.getBytes(charset)));
@@ -26,7 +27,9 @@ class SavedFormsTest {
                     for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
                         read.add(line.text());
                     }
-                    assertThat(read).as("%s in %s", TerminalText.inline(text), charset).containsExactly("10", "", "grün");
+                    assertThat(read)
+                            .as("%s in %s", TerminalText.inline(text), charset)
+                            .containsExactly("10", "", "grün");
                 }
             }
         }
@@ -42,6 +45,9 @@ class SavedFormsTest {
         console.note(List.of("first", "second\r\nthird"));
 
         assertThat(err.toString(StandardCharsets.UTF_8).lines())
-                .containsExactly("starling get: the sender says: no\\nsaved: holiday", "starling get: first", "second\\r\\nthird");
+                .containsExactly(
+                        "starling get: the sender says: no\\nsaved: holiday",
+                        "starling get: first",
+                        "second\\r\\nthird");
     }
 }

@@ -20,8 +20,8 @@ public final class RequestGuard {
     private static final Pattern ADDRESS =
             Pattern.compile("(localhost|[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+])" + PORT);
     /** An attacker cannot register these: single labels, and the suffixes of RFC 6762, RFC 8375 and common routers. */
-    private static final Pattern LOCAL_NAME =
-            Pattern.compile("[a-z0-9_-]+|[a-z0-9_.-]+\\.(local|localdomain|lan|home|corp|internal|home\\.arpa|fritz\\.box)");
+    private static final Pattern LOCAL_NAME = Pattern.compile(
+            "[a-z0-9_-]+|[a-z0-9_.-]+\\.(local|localdomain|lan|home|corp|internal|home\\.arpa|fritz\\.box)");
 
     private final Predicate<String> hosts;
     private final Predicate<String> foreignOrigins;

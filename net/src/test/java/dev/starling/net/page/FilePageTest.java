@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.net.files.FolderContents;
-import dev.starling.testing.Eventually;
 import dev.starling.net.http.RequestTarget;
+import dev.starling.testing.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -118,7 +118,10 @@ class FilePageTest implements FilePage.Watch {
         HttpResponse<String> answer = say(CODE);
         assertThat(answer.statusCode()).isEqualTo(200);
         isTold("entered");
-        return answer.body().lines().map(line -> RequestTarget.parse("?" + line).query()).toList();
+        return answer.body()
+                .lines()
+                .map(line -> RequestTarget.parse("?" + line).query())
+                .toList();
     }
 
     @Test

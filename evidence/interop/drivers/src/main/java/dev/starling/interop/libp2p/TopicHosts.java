@@ -54,9 +54,8 @@ public final class TopicHosts {
     }
 
     private TopicHosts(World world, int count, int mesh) {
-        GossipConfig config = mesh == 0
-                ? GossipConfig.DEFAULT
-                : GossipConfig.DEFAULT.mesh(GossipConfig.Mesh.DEFAULT.wanted(mesh));
+        GossipConfig config =
+                mesh == 0 ? GossipConfig.DEFAULT : GossipConfig.DEFAULT.mesh(GossipConfig.Mesh.DEFAULT.wanted(mesh));
         for (int i = 0; i < count; i++) {
             Peer peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
             hosts.add(new Host(peer, Gossip.on(peer, config)));
@@ -110,9 +109,10 @@ public final class TopicHosts {
     private Map<String, Object> answer(JsonNode command) {
         Host host = hosts.get(command.path("host").asInt(0));
         switch (command.get("command").asString()) {
-            case "dial" -> host.peer.connect(
-                    List.of(Multiaddr.parse(command.get("addr").asString())), PATIENCE);
-            case "publish" -> publish(host, command.get("count").asInt(), command.get("bytes").asInt());
+            case "dial" ->
+                host.peer.connect(List.of(Multiaddr.parse(command.get("addr").asString())), PATIENCE);
+            case "publish" ->
+                publish(host, command.get("count").asInt(), command.get("bytes").asInt());
             case "rejoin" -> {
                 host.topic.close();
                 host.join();
