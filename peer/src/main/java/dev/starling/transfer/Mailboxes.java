@@ -19,7 +19,7 @@ import java.util.Map;
  * comes. What waits is kept on the peer's shelf. Safe to use from any thread.
  */
 public final class Mailboxes implements TextServer {
-    /** A restart within so long may lose what was said last; clients say it again. */
+    /** A restart within so long may lose what was said last; Starling clients notice that and send it again. */
     private static final long KEEP_NS = 200_000_000L;
 
     private static final String SHELF = "mailboxes";

@@ -37,6 +37,10 @@ final class Conversation {
     private final Map<String, String> unconfirmed = new LinkedHashMap<>();
 
     private final Set<String> sent = new HashSet<>();
+    /** Messages that the server confirmed on an earlier connection, and those it has confirmed on this one, by phase. */
+    private final Map<String, String> confirmedEarlier = new LinkedHashMap<>();
+
+    private final Map<String, String> confirmedNow = new LinkedHashMap<>();
     private final List<Map<String, @Nullable Object>> waiting = new ArrayList<>();
     private long said;
     /** What has come before its time, by phase. */
@@ -73,6 +77,19 @@ final class Conversation {
     /** On a new connection all that is not confirmed goes out once more. */
     void again() {
         sent.clear();
+        confirmedEarlier.putAll(confirmedNow);
+        confirmedNow.clear();
+    }
+
+    /** Returns whether the server has yet to show that it still has a message which it confirmed on an earlier connection. */
+    boolean isInDoubt() {
+        return !confirmedEarlier.isEmpty();
+    }
+
+    /** The server has replayed the mailbox. A message that was not in it was lost in a restart, and is sent again. */
+    void replayed() {
+        unconfirmed.putAll(confirmedEarlier);
+        confirmedEarlier.clear();
     }
 
     /** What is to be sent now, by phase; it counts as sent. */
@@ -84,7 +101,12 @@ final class Conversation {
     }
 
     void confirmed(String phase) {
-        unconfirmed.remove(phase);
+        for (Map<String, String> awaited : List.of(unconfirmed, confirmedEarlier)) {
+            String body = awaited.remove(phase);
+            if (body != null) {
+                confirmedNow.put(phase, body);
+            }
+        }
     }
 
     void say(Map<String, @Nullable Object> message, Env<?> env) {

@@ -206,6 +206,12 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             case "allocated" -> allocated(message, env);
             case "claimed" -> claimed(message, env);
             case "message" -> message(message, env);
+            case "pong" -> {
+                if (talk != null && !closing) {
+                    talk.replayed();
+                    flush(env);
+                }
+            }
             case "closed" -> {
                 over = true;
                 env.out(new WormholeOutput.Disconnect());
@@ -213,7 +219,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             }
             case "error" -> error(String.valueOf(message.get("error")), env);
             default -> {
-                // ack, released, pong, and what later servers may tell.
+                // ack, released, and what later servers may tell.
             }
         }
     }
@@ -374,6 +380,10 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             confirmedByNs = released && !present.isAgreed() ? env.nowNs() + CONFIRMED_NS_MAX : Env.NEVER;
             present.again();
             flush(env);
+            if (present.isInDoubt() && !closing) {
+                // The server answers in order, so the pong marks the end of the messages that it has stored.
+                ask("ping", Map.of("ping", 0L), env);
+            }
         }
         if (closing) {
             leave(env);

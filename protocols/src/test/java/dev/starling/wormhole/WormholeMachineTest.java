@@ -2,6 +2,7 @@ package dev.starling.wormhole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.testing.TestEnv;
 import dev.starling.wormhole.mailbox.MailboxInput;
@@ -349,5 +350,29 @@ class WormholeMachineTest {
         assertThat(sender.first(WormholeOutput.Failed.class)).isEmpty();
         run(2);
         assertThat(sender.first(WormholeOutput.Failed.class)).isPresent();
+    }
+
+    @Test
+    void a_message_that_the_server_confirmed_and_then_lost_is_sent_again() {
+        Side sender = new Side(sender());
+        while (sender.said.stream().noneMatch(text -> text.contains("\"add\""))) {
+            List<Runnable> now = List.copyOf(sender.later);
+            sender.later.clear();
+            now.forEach(Runnable::run);
+        }
+        // The snapshot has the claim, but not yet the first message.
+        Bytes snapshot = server.snapshot();
+        run(1);
+        sender.lose();
+        server = new MailboxServer(MailboxLimits.DEFAULT, "");
+        assertThat(server.restore(snapshot, nowNs)).isTrue();
+        run(5);
+        sender.lose();
+        run(5);
+        Side receiver = new Side(receiver(code(sender)));
+        run(1);
+
+        assertThat(receiver.first(WormholeOutput.Agreed.class)).isPresent();
+        assertThat(sender.said).filteredOn(text -> text.contains("\"pake\"")).hasSize(2);
     }
 }
