@@ -2,6 +2,7 @@ package dev.starling.net;
 
 import dev.starling.identity.Identity;
 import dev.starling.net.store.FolderState;
+import dev.starling.net.store.UserPaths;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class StateFolder implements AutoCloseable {
      * @throws PeerException with STORAGE when another process, or this one, holds it
      */
     public static StateFolder open(Path path, Consumer<String> warnings) {
-        return new StateFolder(FolderState.open(path.toAbsolutePath().normalize(), warnings), warnings);
+        return new StateFolder(FolderState.open(UserPaths.absolute(path), warnings), warnings);
     }
 
     /** {@link #defaultPath(String, Map)} with this process's environment. */

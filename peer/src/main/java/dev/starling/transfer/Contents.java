@@ -7,6 +7,11 @@ public interface Contents extends AutoCloseable {
     /** What there is; the same each time. */
     Listing listing();
 
+    /** Returns the nine permission bits of the listing's folder, or 0 if they are unknown. */
+    default int folderMode() {
+        return 0;
+    }
+
     /**
      * Reads from the row of all files.
      *

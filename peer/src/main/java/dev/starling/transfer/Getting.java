@@ -36,7 +36,10 @@ public final class Getting implements AutoCloseable {
     /** Two who wait for the same sender meet each other again and again, ever less often. */
     private static final long ASIDE_S_MAX = 16;
 
-    private static final Duration SOUGHT_FOR = Duration.ofSeconds(20);
+    /** How long a new stream is attempted before the code is used again. After a stream, both sides may need to reconnect to their relay. */
+    private static final Duration SOUGHT_AFTER_STREAM = Duration.ofSeconds(20);
+
+    private static final Duration SOUGHT_AFTER_PLAIN = Duration.ofSeconds(10);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
     /** So much the usual relay of libp2p carries, and sooner than a direct way is found. */
     private static final int LITTLE_BYTES = 64 << 10;
@@ -57,9 +60,6 @@ public final class Getting implements AutoCloseable {
     /** While something comes by it. */
     private volatile @Nullable Pipe inUse;
 
-    /** Whether no stream of libp2p reaches the sender. */
-    private boolean onlyByCode;
-
     private final Pending<Boolean> closed;
     private volatile long total;
     private volatile long done;
@@ -78,7 +78,7 @@ public final class Getting implements AutoCloseable {
     private Meeting meet(boolean again) {
         return new Meeting(
                 host,
-                options.server(),
+                options.serverAddresses(),
                 new WormholePlan(
                         Optional.of(code),
                         2,
@@ -181,7 +181,7 @@ public final class Getting implements AutoCloseable {
                         throw broken;
                     }
                     fruitless = last.has() > last.kept() ? 0 : fruitless + 1;
-                    if (!onlyByCode || fruitless > FRUITLESS_MAX || !isWorthAnother(broken)) {
+                    if (fruitless > FRUITLESS_MAX || !isInterruption(broken)) {
                         throw broken;
                     }
                     meetAgain(broken);
@@ -210,11 +210,27 @@ public final class Getting implements AutoCloseable {
         }
     }
 
-    /** By the code, which the sender serves until he has given everything. */
+    /** Meets the sender by the code again. It may be the same process, or one that was restarted with the same code. */
     private void meetAgain(PeerException broken) {
-        // Who gives up says so by way of the mailbox.
-        talk.hear(BETWEEN);
-        options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
+        PeerException cause = broken;
+        try {
+            // A sender that stops says so through the mailbox.
+            talk.hear(BETWEEN);
+        } catch (PeerException told) {
+            if (!talk.hasGivenUp()) {
+                throw told;
+            }
+            cause = told;
+        }
+        boolean stopped = talk.hasGivenUp();
+        if (stopped && !Sending.GIVEN_UP.equals(cause.getMessage())) {
+            throw cause;
+        }
+        options.notes()
+                .accept(
+                        stopped
+                                ? "the sender has stopped; waiting a minute for it to restart with the same code"
+                                : "the connection broke off (" + broken.getMessage() + "); trying again by the code");
         meeting.close();
         meetAnew();
         Offered before = offer;
@@ -230,7 +246,10 @@ public final class Getting implements AutoCloseable {
                 throw new PeerException(PeerException.Code.PROTOCOL, "the sender offers something else now");
             }
         } catch (PeerException none) {
-            throw none.code() == PeerException.Code.CLOSED ? gone(broken) : none;
+            if (none.code() != PeerException.Code.CLOSED) {
+                throw none;
+            }
+            throw stopped ? cause : gone(broken);
         } finally {
             met.complete(true);
         }
@@ -247,9 +266,7 @@ public final class Getting implements AutoCloseable {
         if (present == null || present.pieces() == 0) {
             return new Progress(total, done, 0, way, 0, 0);
         }
-        // As if all pieces were equally long; at the end that is right again.
-        return new Progress(
-                total, total * present.has() / present.pieces(), total * present.kept() / present.pieces(), way, 0, 0);
+        return new Progress(total, present.hasBytes(), present.keptBytes(), way, 0, 0);
     }
 
     private void use(Pipe pipe) {
@@ -269,7 +286,8 @@ public final class Getting implements AutoCloseable {
         Taking made = new Taking(host, transfers.fellows(), store, options);
         taking = made;
         Pipe pipe = first(transit, met, partner);
-        onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
+        // Whether no libp2p stream can reach the sender.
+        boolean onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
         boolean calledUs = !transit.hasReached();
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
@@ -290,10 +308,7 @@ public final class Getting implements AutoCloseable {
                 }
                 attempt = made.has() > before ? 1 : attempt;
                 options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
-                // Routers that were got through once may not be again; the code is left then.
-                onlyByCode = pipe instanceof StreamPipe;
-                pipe = again(partner, broken);
-                onlyByCode = false;
+                pipe = again(partner, broken, pipe instanceof StreamPipe ? SOUGHT_AFTER_STREAM : SOUGHT_AFTER_PLAIN);
             }
         }
     }
@@ -355,8 +370,12 @@ public final class Getting implements AutoCloseable {
     }
 
     private boolean isWorthAnother(PeerException broken) {
+        return isInterruption(broken) && !talk.hasGivenUp();
+    }
+
+    private boolean isInterruption(PeerException broken) {
         return switch (broken.code()) {
-            case RESET, CLOSED, TIMEOUT, UNREACHABLE -> !closed.isDone() && !talk.hasGivenUp();
+            case RESET, CLOSED, TIMEOUT, UNREACHABLE -> !closed.isDone();
             default -> false;
         };
     }
@@ -377,12 +396,12 @@ public final class Getting implements AutoCloseable {
         return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
 
-    private Pipe again(Partner partner, PeerException broken) {
+    private Pipe again(Partner partner, PeerException broken, Duration within) {
         Pending<Boolean> late = host.pending();
         host.home()
                 .execute(() -> host.home()
                         .timer(() -> late.complete(true))
-                        .at(host.home().nowNs() + SOUGHT_FOR.toNanos()));
+                        .at(host.home().nowNs() + within.toNanos()));
         while (!late.isDone()) {
             // Who gives up says so by way of the mailbox.
             talk.hear(BETWEEN);
@@ -394,7 +413,7 @@ public final class Getting implements AutoCloseable {
                 }
             }
         }
-        throw gone(broken);
+        throw broken;
     }
 
     // ---- from programs of magic-wormhole
@@ -424,6 +443,7 @@ public final class Getting implements AutoCloseable {
                 done = at;
             }
             String where = part.finish();
+            part.reportChanges(options.notes());
             byte[] last = Bytes.utf8(
                             Json.write(Map.of("ack", "ok", "sha256", hash.end().hex())))
                     .shared();

@@ -54,7 +54,10 @@ final class Giving {
      */
     void to(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, Watch watch) {
         Wire wire = new Wire(pipe);
-        wire.write(Wire.LISTING, Bytes.concat(id, Bytes.wrap(listing.encode())).shared());
+        wire.write(
+                Wire.LISTING,
+                Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))
+                        .shared());
         BitSet kept = confirmed(wire);
         wire.write(Wire.CONFIRMED, kept.toByteArray());
         Flock.Member member = flock.join(peer, addresses, kept);

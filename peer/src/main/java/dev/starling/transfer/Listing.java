@@ -96,7 +96,14 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     // ---- on the wire
 
     byte[] encode() {
+        return encode(0);
+    }
+
+    byte[] encode(int folderMode) {
         ProtoWriter all = new ProtoWriter().text(1, name).bool(2, folder);
+        if (folderMode != 0) {
+            all.number(4, folderMode);
+        }
         for (Entry entry : entries) {
             all.message(
                     3,
@@ -140,6 +147,18 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             throw new IllegalArgumentException("neither a file nor a folder");
         }
         return listing;
+    }
+
+    /** Returns the mode of the top folder in an encoded listing, or 0 if the sender did not include it. */
+    static int folderMode(byte[] message) {
+        ProtoReader reader = ProtoReader.of(message);
+        while (reader.next()) {
+            if (reader.field() == 4) {
+                return (int) reader.number() & 0777;
+            }
+            reader.skip();
+        }
+        return 0;
     }
 
     private static Entry entry(ProtoReader reader) {

@@ -12,6 +12,8 @@ import dev.starling.wormhole.WormholeOutput;
 import dev.starling.wormhole.WormholePlan;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,12 @@ final class Meeting implements AutoCloseable {
     private static final Duration GOOD_BYE = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
-    private final URI server;
+    private final List<URI> addresses;
+    /** The index of the address in use. It changes only when a connection fails to open. */
+    private int current;
+    /** Why each address has failed since the machine last asked for a connection. */
+    private final List<String> failures = new ArrayList<>();
+
     private final WormholeMachine machine;
     private final LinkLoop.Timer timer;
     private final LoopEnv<WormholeOutput> env;
@@ -30,9 +37,9 @@ final class Meeting implements AutoCloseable {
 
     private final Pending<Boolean> over;
 
-    Meeting(ProtocolHost host, URI server, WormholePlan plan) {
+    Meeting(ProtocolHost host, List<URI> addresses, WormholePlan plan) {
         this.host = host;
-        this.server = server;
+        this.addresses = addresses;
         machine = new WormholeMachine(plan);
         told = new Letters<>(host);
         over = host.pending();
@@ -78,10 +85,15 @@ final class Meeting implements AutoCloseable {
     }
 
     private void connect() {
+        failures.clear();
+        dial();
+    }
+
+    private void dial() {
         Talk made = new Talk();
         talk = made;
         try {
-            made.begin(host.converse(server, made));
+            made.begin(host.converse(addresses.get(current), made));
         } catch (PeerException refused) {
             host.home().execute(() -> made.over(String.valueOf(refused.getMessage())));
         }
@@ -90,6 +102,7 @@ final class Meeting implements AutoCloseable {
     /** One connection with the server. */
     private final class Talk implements TextLink.Handler {
         private @Nullable TextLink link;
+        private volatile boolean opened;
 
         void begin(TextLink made) {
             link = made;
@@ -117,6 +130,7 @@ final class Meeting implements AutoCloseable {
 
         @Override
         public void opened() {
+            opened = true;
             now(new WormholeInput.Connected());
         }
 
@@ -131,9 +145,20 @@ final class Meeting implements AutoCloseable {
         }
 
         private void over(String reason) {
-            if (talk == this) {
-                talk = null;
+            if (talk != this) {
+                return;
+            }
+            talk = null;
+            if (opened) {
                 handle(new WormholeInput.Disconnected(reason));
+                return;
+            }
+            failures.add(reason);
+            current = (current + 1) % addresses.size();
+            if (failures.size() < addresses.size()) {
+                dial();
+            } else {
+                handle(new WormholeInput.Disconnected(String.join("; ", failures)));
             }
         }
     }

@@ -21,6 +21,9 @@ final class PlainPipe implements Carrier, LinkHandler {
 
     private static final int WAITING_BYTES_MAX = 2 << 20;
 
+    /** A partial record does not wake the reader, so the reader looks this often within its patience to see when the silence began. */
+    private static final int PATIENCE_STEPS = 6;
+
     private final ProtocolHost host;
     private final Link link;
     private final String way;
@@ -136,6 +139,7 @@ final class PlainPipe implements Carrier, LinkHandler {
     /** Whether so many bytes are there; otherwise the other side has ended. */
     private boolean awaitUnread(int bytes) {
         long before = -1;
+        int silentSteps = 0;
         while (true) {
             Pending<Boolean> change;
             Duration atMost;
@@ -146,7 +150,8 @@ final class PlainPipe implements Carrier, LinkHandler {
                 if (!gone.isEmpty()) {
                     throw new PeerException(PeerException.Code.RESET, gone);
                 }
-                if (unreadBytes == before) {
+                silentSteps = unreadBytes == before ? silentSteps + 1 : 0;
+                if (silentSteps == PATIENCE_STEPS) {
                     throw new PeerException(
                             PeerException.Code.TIMEOUT, "nothing has come for " + patience.toSeconds() + " s");
                 }
@@ -154,7 +159,7 @@ final class PlainPipe implements Carrier, LinkHandler {
                 change = host.pending();
                 reader = change;
                 wantedBytes = bytes;
-                atMost = patience;
+                atMost = patience.dividedBy(PATIENCE_STEPS);
             }
             if (change.await(atMost).isPresent()) {
                 before = -1;

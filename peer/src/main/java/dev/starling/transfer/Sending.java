@@ -29,6 +29,9 @@ public final class Sending implements AutoCloseable {
 
     private static final Duration GOOD_BYE = Duration.ofSeconds(1);
 
+    /** What receivers are told when the sender stops before they have everything. */
+    static final String GIVEN_UP = "the sender has given up";
+
     /** What the sessions tell. */
     sealed interface News {
         /** Somebody has come who knows the code. */
@@ -96,7 +99,7 @@ public final class Sending implements AutoCloseable {
             failed = Optional.of(why);
         }
         closed = true;
-        String reason = failed.isPresent() ? "the sender has given up" : "somebody else has got it by this code";
+        String reason = failed.isPresent() ? GIVEN_UP : "somebody else has got it by this code";
         sessions.forEach(session -> session.giveUp(reason));
         if (gift instanceof Gift.Files(Contents contents)) {
             contents.close();

@@ -121,7 +121,7 @@ final class SendingSession implements AutoCloseable {
     }
 
     void run() {
-        Meeting made = new Meeting(host, options.server(), plan);
+        Meeting made = new Meeting(host, options.serverAddresses(), plan);
         meeting = made;
         plan.code().ifPresent(code::complete);
         Talk talk = new Talk(made, options, code::complete);

@@ -4,6 +4,7 @@ import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** Where files go that somebody gets. */
 public interface Store {
@@ -61,6 +62,12 @@ public interface Store {
 
         /** A piece is there as a whole; a later attempt need not get it again. */
         void has(int piece);
+
+        /** Sets the nine permission bits that the listing's folder gets when it is finished; 0 means that they are unknown. */
+        default void folderMode(int mode) {}
+
+        /** Passes on a sentence for each name that was changed and each entry that was left out. Call this after {@link #finish}. */
+        default void reportChanges(Consumer<String> to) {}
 
         /**
          * All is there: it takes its name, and can be read as before.

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Gets all from a sender who has Starling, too, and pieces from others who are getting it. */
 final class Taking {
@@ -28,6 +30,8 @@ final class Taking {
     private final TransferOptions options;
     private final ThisMachine machine;
     private final AtomicInteger has = new AtomicInteger();
+    private final AtomicLong hasBytes = new AtomicLong();
+    private volatile long keptBytes;
     private volatile int pieces;
     private volatile int kept;
 
@@ -51,6 +55,14 @@ final class Taking {
         return kept;
     }
 
+    long hasBytes() {
+        return hasBytes.get();
+    }
+
+    long keptBytes() {
+        return keptBytes;
+    }
+
     /**
      * Talks until all is there.
      *
@@ -64,7 +76,8 @@ final class Taking {
             throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing is too short");
         }
         Bytes id = Bytes.of(first, 0, ID_BYTES);
-        Listing listing = listing(first);
+        Listing listing = decoded(first, Listing::decode);
+        int folderMode = decoded(first, Listing::folderMode);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the sender gives something else than was offered");
         }
@@ -77,12 +90,15 @@ final class Taking {
         }
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
+            part.folderMode(folderMode);
             tellHashes(wire, listing, part);
             BitSet right = Wire.bits(wire.read(Wire.CONFIRMED).rest(), pieces);
             kept = right.cardinality();
             has.set(kept);
+            keptBytes = right.stream().mapToLong(listing::bytesOf).sum();
+            hasBytes.set(keptBytes);
             if (kept > 0) {
-                options.notes().accept("going on from " + 100 * kept / pieces + " %");
+                options.notes().accept("going on from " + 100 * keptBytes / listing.bytes() + " %");
             }
             Fellows.Held held = fellows.hold(id, listing, part, right);
             try {
@@ -93,6 +109,7 @@ final class Taking {
                 fellows.release(id);
             }
             String where = part.finish();
+            part.reportChanges(options.notes());
             try {
                 wire.write(Wire.DONE, new byte[0]);
                 pipe.close();
@@ -104,9 +121,9 @@ final class Taking {
         }
     }
 
-    private static Listing listing(byte[] message) {
+    private static <T> T decoded(byte[] message, Function<byte[], T> decoder) {
         try {
-            return Listing.decode(Arrays.copyOfRange(message, ID_BYTES, message.length));
+            return decoder.apply(Arrays.copyOfRange(message, ID_BYTES, message.length));
         } catch (IllegalArgumentException wrong) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL, "the sender's listing makes no sense: " + wrong.getMessage(), wrong);
@@ -155,7 +172,7 @@ final class Taking {
                     at += length;
                     if (at == listing.bytesOf(piece)) {
                         at = 0;
-                        arrived(wire, part, held, piece);
+                        arrived(wire, listing, part, held, piece);
                     }
                 }
                 case Wire.ELSEWHERE -> elsewhere(wire, listing, part, held, message.rest());
@@ -177,10 +194,11 @@ final class Taking {
         }
     }
 
-    private void arrived(Wire wire, Store.Part part, Fellows.Held held, int piece) {
+    private void arrived(Wire wire, Listing listing, Store.Part part, Fellows.Held held, int piece) {
         part.has(piece);
         if (held.add(piece)) {
             has.incrementAndGet();
+            hasBytes.addAndGet(listing.bytesOf(piece));
         }
         wire.write(Wire.GOT, piece);
     }
@@ -212,7 +230,7 @@ final class Taking {
                         fellows.fetch(from, machine.allowed(addresses), held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
-                    arrived(wire, part, held, wanted);
+                    arrived(wire, listing, part, held, wanted);
                     return;
                 }
                 host.count("transfer-wrong-piece");

@@ -3,16 +3,19 @@ package dev.starling.transfer;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** How two who share a code find each other. Both sides have to use the same mailbox server. */
 public final class TransferOptions {
-    /** The server that magic-wormhole's programs use unless they are told otherwise. */
+    /** The default server of magic-wormhole's programs. Starling tries its TLS address on port 443 first, and then this one. */
     public static final URI PUBLIC_SERVER = URI.create("ws://relay.magic-wormhole.io:4000/v1");
     /** The relay of these programs. */
     public static final Hints.Place PUBLIC_RELAY = new Hints.Place("transit.magic-wormhole.io", 4001);
+
+    private static final URI PUBLIC_SERVER_TLS = URI.create("wss://relay.magic-wormhole.io/v1");
 
     private URI server = PUBLIC_SERVER;
     private Optional<Hints.Place> relay = Optional.of(PUBLIC_RELAY);
@@ -83,6 +86,11 @@ public final class TransferOptions {
 
     URI server() {
         return server;
+    }
+
+    /** Returns the addresses of the mailbox server, in the order in which they are tried. */
+    List<URI> serverAddresses() {
+        return server.equals(PUBLIC_SERVER) ? List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER) : List.of(server);
     }
 
     Optional<Hints.Place> relay() {

@@ -7,6 +7,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.transfer.Getting;
 import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.Offered;
 import dev.starling.transfer.Sending;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
@@ -15,12 +16,15 @@ import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens at a code while people hesitate, mistype or leave. */
 class TransferMeetingsTest {
@@ -152,6 +156,45 @@ class TransferMeetingsTest {
                     .take(disk);
             world.run(Duration.ofSeconds(3));
             assertThat(sending.progress().finished()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_running_receiver_finds_a_restarted_sender(boolean killed) {
+        world.bandwidth(20_000_000, 1 << 20);
+        Code code = new Code("7000-a-b");
+        Film film = new Film();
+        Disk disk = new Disk();
+        Peer first = open();
+        Sending sending = Transfers.on(first).send(film, options -> set(options.code(code)));
+        world.spawn("restart", () -> {
+            while (disk.present().isEmpty()) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            if (killed) {
+                world.crash(first);
+            } else {
+                sending.close();
+                world.sleep(Duration.ofSeconds(1));
+                first.close();
+            }
+            Transfers.on(open()).send(new Film(), options -> set(options.code(code)));
+        });
+        try (Getting getting = get(code)) {
+            getting.take(disk);
+            assertThat(getting.progress().kept()).isEqualTo(1 << 20);
+        }
+        assertThat(Arrays.mismatch(disk.bytes, film.bytes)).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wss://relay.magic-wormhole.io/v1", "ws://relay.magic-wormhole.io:4000/v1"})
+    void either_address_of_the_default_server_is_enough(String address) {
+        world.serve(URI.create(address), Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
+        try (Sending sending = Transfers.on(open()).send("hello", _ -> {});
+                Getting getting = Transfers.on(open()).get(sending.code(), _ -> {})) {
+            assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
         }
     }
 }

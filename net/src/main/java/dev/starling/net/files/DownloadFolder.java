@@ -1,46 +1,67 @@
 package dev.starling.net.files;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.store.UserPaths;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * A folder of this machine into which files are taken. Until all is there it stands under {@code NAME.part}, with {@code NAME.part.has} beside it; an attempt that was
- * broken off goes on from these. Nothing that exists is replaced.
+ * broken off goes on from these. Nothing that exists is replaced. Names that the file system cannot hold are changed, and
+ * {@link Store.Part#reportChanges} reports each change.
  */
 public final class DownloadFolder implements Store {
-    static final String PART = ".part";
-
     private final Path folder;
     private final String name;
+    /** The sender's name; equal to {@link #name} if the user chose that. */
+    private final String offered;
 
-    private DownloadFolder(Path folder, String name) {
+    private final Map<String, String> links;
+
+    private DownloadFolder(Path folder, String name, String offered, Map<String, String> links) {
         this.folder = folder;
         this.name = name;
+        this.offered = offered;
+        this.links = links;
     }
 
-    /** Under the sender's name for it, as far as that is one. */
+    /** Saves under the sender's name, without its directory part, its leading dots and what the file system refuses. */
     public static DownloadFolder of(Path folder, String offered) {
-        return new DownloadFolder(folder, SafeNames.own(offered));
+        String portable = SafeNames.topLevel(offered, NameRules.STRICTEST);
+        String name = portable.equals(offered) ? portable : SafeNames.topLevel(offered, NameRules.probe(folder));
+        return new DownloadFolder(folder, name, offered, Map.of());
     }
 
     /** Exactly there, whatever the sender calls it. */
     public static DownloadFolder at(Path target) {
-        Path whole = target.toAbsolutePath().normalize();
+        Path whole = UserPaths.absolute(target);
         Path parent = whole.getParent();
         Path last = whole.getFileName();
         if (parent == null || last == null) {
             throw new PeerException(PeerException.Code.STORAGE, target + " is no place for a file");
         }
-        return new DownloadFolder(parent, last.toString());
+        return new DownloadFolder(parent, last.toString(), last.toString(), Map.of());
+    }
+
+    /**
+     * Returns a store that saves some empty entries of the listing as symbolic links. A link whose target is not in the listing is left out.
+     *
+     * @param targets the target of each link by the link's path, both relative to the listing's folder
+     */
+    public DownloadFolder withLinks(Map<String, String> targets) {
+        return new DownloadFolder(folder, name, offered, Map.copyOf(targets));
     }
 
     /** Where it will be. */
@@ -55,22 +76,25 @@ public final class DownloadFolder implements Store {
 
     /** Whether an earlier attempt has left a part. */
     public boolean begun() {
-        return Files.exists(folder.resolve(name + PART), LinkOption.NOFOLLOW_LINKS);
+        return Files.exists(WorkingFiles.part(target()), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Whether something stands where this would be on its way, and is nothing that it could go on with. */
     public boolean inTheWay(Listing listing) {
-        return FolderPart.inTheWay(folder, name, listing);
+        return WorkingFiles.exist(target()) && !WorkingFiles.belongTo(target(), listing, listing.pieceBytes());
     }
 
     /** The same under a name that is free: {@code photo (2).jpg}. */
     public DownloadFolder beside() {
-        int dot = name.lastIndexOf('.');
-        String stem = dot > 0 ? name.substring(0, dot) : name;
-        String end = dot > 0 ? name.substring(dot) : "";
+        return beside(DownloadFolder::exists);
+    }
+
+    /** Returns the first numbered name that the caller does not regard as taken. */
+    public DownloadFolder beside(Predicate<DownloadFolder> taken) {
         for (int number = 2; ; number++) {
-            DownloadFolder next = new DownloadFolder(folder, stem + " (" + number + ")" + end);
-            if (!next.exists()) {
+            String numbered = SafeNames.numbered(name, number, SafeNames.TOP_LEVEL_BYTES_MAX);
+            DownloadFolder next = new DownloadFolder(folder, numbered, offered, links);
+            if (!taken.test(next)) {
                 return next;
             }
         }
@@ -80,7 +104,7 @@ public final class DownloadFolder implements Store {
     @Override
     public OptionalLong free() {
         long taken = 0;
-        Path part = folder.resolve(name + PART);
+        Path part = WorkingFiles.part(target());
         try {
             if (Files.exists(part)) {
                 try (Stream<Path> all = Files.walk(part)) {
@@ -113,19 +137,35 @@ public final class DownloadFolder implements Store {
     public Part part(Listing listing, int pieceBytes) {
         refuseIfThere();
         try {
-            return FolderPart.open(folder, name, listing, pieceBytes);
+            return new FolderPart(target(), workingName(listing, pieceBytes), listing, pieceBytes, links, renamed());
         } catch (IOException e) {
             throw cannotWrite(target(), e);
         }
     }
 
-    @Override
-    public Part zipped(String offered, long bytes, long contentBytes) {
-        refuseIfThere();
-        Listing zip = Listing.file(name + ".zip", bytes, 0, 0);
+    /** Continues a partial download that an earlier release began under another name. */
+    private Path workingName(Listing listing, int pieceBytes) {
+        String former = SafeNames.formerTopLevel(offered);
+        if (name.equals(former) || WorkingFiles.exist(target())) {
+            return target();
+        }
         try {
-            return new ZippedPart(
-                    FolderPart.open(folder, name + ".zip", zip, zip.pieceBytes()), target(), contentBytes);
+            boolean begun = !former.isEmpty() && WorkingFiles.belongTo(folder.resolve(former), listing, pieceBytes);
+            return begun && name.equals(of(folder, offered).name) ? folder.resolve(former) : target();
+        } catch (InvalidPathException neverCreated) {
+            return target();
+        }
+    }
+
+    private List<String> renamed() {
+        return name.equals(offered) ? List.of() : List.of(SafeNames.renamed(offered, name));
+    }
+
+    @Override
+    public Part zipped(String folderName, long bytes, long contentBytes) {
+        refuseIfThere();
+        try {
+            return new ZippedPart(target(), bytes, contentBytes, renamed());
         } catch (IOException e) {
             throw cannotWrite(target(), e);
         }

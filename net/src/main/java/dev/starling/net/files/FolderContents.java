@@ -1,6 +1,7 @@
 package dev.starling.net.files;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.store.UserPaths;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,13 +27,23 @@ import java.util.TreeMap;
 public final class FolderContents implements Contents {
     private final Listing listing;
     /** Where each entry of the listing is: names that are no text here have another one there. */
-    private final Map<Listing.Entry, Path> places;
+    private final Map<Listing.Entry, Source> places;
+
+    private final int folderMode;
 
     private final Row row;
     private final List<String> leftOut;
     private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
 
-    private FolderContents(Listing listing, Map<Listing.Entry, Path> places, List<String> leftOut) {
+    /** A file, and its state when it was listed. */
+    private record Source(Path path, FileStamp stamp) {
+        static Source of(Path path) throws IOException {
+            return new Source(path, FileStamp.of(path));
+        }
+    }
+
+    private FolderContents(Listing listing, int folderMode, Map<Listing.Entry, Source> places, List<String> leftOut) {
+        this.folderMode = folderMode;
         this.listing = listing;
         this.places = places;
         this.leftOut = List.copyOf(leftOut);
@@ -59,19 +69,19 @@ public final class FolderContents implements Contents {
     }
 
     private static FolderContents of(Path path, Walk walk) {
-        Path root = whole(path);
+        Path root = UserPaths.absolute(path);
         try {
             BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
             if (attributes.isDirectory()) {
-                return walk.inside(root).contents(name(root));
+                return walk.inside(root).contents(name(root), Modes.of(root));
             }
             if (!attributes.isRegularFile()) {
                 throw new PeerException(PeerException.Code.STORAGE, path + " is neither a file nor a folder");
             }
             checkReadable(root);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
-            Listing one = Listing.file(name(root), attributes.size(), mode(root), modifiedMs);
-            return new FolderContents(one, Map.of(one.entries().getFirst(), root), List.of());
+            Listing one = Listing.file(name(root), attributes.size(), Modes.of(root), modifiedMs);
+            return new FolderContents(one, 0, Map.of(one.entries().getFirst(), Source.of(root)), List.of());
         } catch (IOException e) {
             throw cannotRead(path, e);
         }
@@ -87,9 +97,9 @@ public final class FolderContents implements Contents {
             return of(paths.getFirst());
         }
         Walk walk = new Walk(false);
-        Path common = whole(paths.getFirst()).getParent();
+        Path common = UserPaths.absolute(paths.getFirst()).getParent();
         for (Path path :
-                new LinkedHashSet<>(paths.stream().map(FolderContents::whole).toList())) {
+                new LinkedHashSet<>(paths.stream().map(UserPaths::absolute).toList())) {
             while (common != null && (path.equals(common) || !path.startsWith(common))) {
                 common = common.getParent();
             }
@@ -99,11 +109,7 @@ public final class FolderContents implements Contents {
                 throw cannotRead(path, e);
             }
         }
-        return walk.contents(common == null ? "files" : name(common));
-    }
-
-    private static Path whole(Path path) {
-        return path.toAbsolutePath().normalize();
+        return walk.contents(common == null ? "files" : name(common), 0);
     }
 
     private static String name(Path path) {
@@ -121,20 +127,9 @@ public final class FolderContents implements Contents {
         }
     }
 
-    private static int mode(Path file) throws IOException {
-        if (!file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            return 0;
-        }
-        int mode = 0;
-        for (PosixFilePermission one : Files.getPosixFilePermissions(file)) {
-            mode |= 0400 >> one.ordinal();
-        }
-        return mode;
-    }
-
     /** Collects files, folders, and files that links lead to. */
     private static final class Walk extends SimpleFileVisitor<Path> {
-        private final Map<String, Map.Entry<Listing.Entry, Path>> found = new TreeMap<>();
+        private final Map<String, Map.Entry<Listing.Entry, Source>> found = new TreeMap<>();
         private final Map<Path, String> folders = new HashMap<>();
         private final List<String> leftOut = new ArrayList<>();
         private final boolean leavesOut;
@@ -168,12 +163,12 @@ public final class FolderContents implements Contents {
             }
         }
 
-        FolderContents contents(String name) {
-            Map<Listing.Entry, Path> places = new HashMap<>();
+        FolderContents contents(String name, int folderMode) {
+            Map<Listing.Entry, Source> places = new HashMap<>();
             found.values().forEach(one -> places.put(one.getKey(), one.getValue()));
             List<Listing.Entry> entries =
                     found.values().stream().map(Map.Entry::getKey).toList();
-            return new FolderContents(new Listing(name, true, entries), places, leftOut);
+            return new FolderContents(new Listing(name, true, entries), folderMode, places, leftOut);
         }
 
         /** Its path there; bytes that are no text become marks, by which two names may come to be the same. */
@@ -193,8 +188,8 @@ public final class FolderContents implements Contents {
             found.put(
                     path,
                     Map.entry(
-                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), mode(file), modifiedMs),
-                            file));
+                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), Modes.of(file), modifiedMs),
+                            Source.of(file)));
             return path;
         }
 
@@ -243,7 +238,7 @@ public final class FolderContents implements Contents {
         Map<String, Path> renamed = new HashMap<>();
         places.forEach((entry, place) -> {
             if (isRenamed(entry)) {
-                renamed.put(entry.path(), place);
+                renamed.put(entry.path(), place.path());
             }
         });
         return renamed;
@@ -263,14 +258,19 @@ public final class FolderContents implements Contents {
         return listing;
     }
 
-    private Path file(Listing.Entry entry) {
+    @Override
+    public int folderMode() {
+        return folderMode;
+    }
+
+    private Source source(Listing.Entry entry) {
         return Objects.requireNonNull(places.get(entry));
     }
 
     @Override
     public void read(long position, byte[] into, int offset, int length) {
-        row.of(position, length, (file, at, from, count) -> {
-            Path path = file(file);
+        row.of(position, length, (entry, at, from, count) -> {
+            Path path = source(listing.entries().get(entry)).path();
             try {
                 files.use(path, channel -> {
                     ByteBuffer buffer = ByteBuffer.wrap(into, offset + from, count);
@@ -300,8 +300,10 @@ public final class FolderContents implements Contents {
             return Optional.empty();
         }
         try {
-            BasicFileAttributes now = Files.readAttributes(file(entry), BasicFileAttributes.class);
-            boolean same = now.size() == entry.bytes() && now.lastModifiedTime().toMillis() == entry.modifiedMs();
+            Source source = source(entry);
+            // Even a change of permissions counts: it could hide a write, and no hash protects the receiver.
+            boolean same = source.stamp().describes(entry)
+                    && FileStamp.of(source.path()).equals(source.stamp());
             return same ? Optional.empty() : Optional.of(entry.path());
         } catch (IOException gone) {
             return Optional.of(entry.path() + " is gone");

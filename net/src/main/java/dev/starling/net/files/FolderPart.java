@@ -1,202 +1,111 @@
 package dev.starling.net.files;
 
-import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
-import dev.starling.peer.PeerException;
+import dev.starling.net.FileProblems;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What is there of a file or a folder, and a record of the pieces that are whole: what the listing looks like, then four bytes for each piece. */
+/** A file or a folder that is being downloaded in pieces. If the sender's permissions are known, only the owner can read it until it is complete. */
 final class FolderPart implements Store.Part {
-    private static final int HEAD_BYTES = 32;
-    private static final int OWNER = 0700;
-    private static final int RECORD_BYTES_MAX = 1 << 30;
-
     private final Path target;
-    private final int pieceBytes;
-    private final Path record;
     private final Listing listing;
+    private final Layout layout;
+    private final Modes modes;
+    private final WorkingFiles working;
     private final Row row;
-    /** Whoever reads does not see the files on their way to their last place. */
+    /** Keeps readers out while the files move to the target. */
     private final ReadWriteLock place = new ReentrantReadWriteLock();
 
-    private Path part;
-    private OpenChannels files =
-            new OpenChannels(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
-    private final BitSet present = new BitSet();
-    private final FileChannel pieces;
-    private final boolean resumed;
-    /** Once it has its place: whoever changes it then changes what others get. */
+    private final List<String> notes;
+    private Path top;
+    private OpenChannels files;
+    private volatile int folderMode;
+    private volatile boolean hasHoles;
+    /** Set once the files are at the target, where the user may change them while others still read them. */
     private @Nullable Unchanged unchanged;
 
-    private FolderPart(Path target, Path part, Path record, Listing listing, int pieceBytes) throws IOException {
+    /**
+     * @param workingName the path from which the names of the working files are derived
+     * @param links as for {@link Layout}
+     * @param notes what is already known to differ from the sender's version
+     */
+    FolderPart(
+            Path target,
+            Path workingName,
+            Listing listing,
+            int pieceBytes,
+            Map<String, String> links,
+            List<String> notes)
+            throws IOException {
         this.target = target;
-        this.part = part;
-        this.record = record;
         this.listing = listing;
-        this.pieceBytes = pieceBytes;
+        Path folder = target.resolveSibling(".");
+        layout = Layout.in(folder, listing, links);
+        this.notes = new ArrayList<>(notes);
+        this.notes.addAll(layout.renames());
+        modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0) ? Modes.in(folder) : Modes.NONE;
         row = new Row(listing);
-        pieces = FileChannel.open(record, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        files = new OpenChannels(
+                Set.of(
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.CREATE,
+                        LinkOption.NOFOLLOW_LINKS),
+                listing.folder() ? new FileAttribute<?>[0] : modes.privateFile());
+        working = new WorkingFiles(workingName, listing, pieceBytes);
+        top = working.data();
         try {
-            alone();
-            resumed = isKnown();
-            if (!resumed) {
-                if (Files.exists(part) && pieces.size() > HEAD_BYTES) {
-                    throw new PeerException(
-                            PeerException.Code.STORAGE,
-                            part
-                                    + " is of another download, or of another version, and is not replaced; remove it, or save somewhere else");
-                }
-                delete(part);
-                pieces.truncate(0).write(ByteBuffer.wrap(shape(listing, pieceBytes)));
-            }
-            makeFolders();
+            prepare();
         } catch (IOException | RuntimeException e) {
-            pieces.close();
+            working.close();
             throw e;
         }
     }
 
-    /** Two that write into the same files at once would undo each other's work. */
-    private void alone() throws IOException {
-        FileLock lock;
-        try {
-            lock = pieces.tryLock();
-        } catch (OverlappingFileLockException ofThisProgram) {
-            lock = null;
-        } catch (IOException noLocksHere) {
-            // Some networks' file systems have none.
-            return;
-        }
-        if (lock == null) {
-            throw new PeerException(PeerException.Code.STORAGE, part + " is being written by another program");
-        }
-    }
-
-    private void makeFolders() throws IOException {
+    private void prepare() throws IOException {
         if (listing.folder()) {
-            Files.createDirectories(part);
-            for (Listing.Entry entry : listing.entries()) {
-                Path path = part.resolve(SafeNames.path(entry.path()));
-                Files.createDirectories(entry.folder() ? path : path.getParent());
+            Files.createDirectories(top);
+        }
+        if (Files.exists(top)) {
+            modes.makePrivate(top);
+        }
+        Path made = top;
+        for (int entry = 0; listing.folder() && entry < listing.entries().size(); entry++) {
+            Path folder = listing.entries().get(entry).folder()
+                    ? file(entry)
+                    : file(entry).getParent();
+            if (folder != null && !folder.equals(made)) {
+                Files.createDirectories(folder);
+                made = folder;
             }
         }
     }
 
-    static FolderPart open(Path folder, String name, Listing listing, int pieceBytes) throws IOException {
-        Path part = folder.resolve(name + DownloadFolder.PART);
-        Path record = folder.resolve(name + DownloadFolder.PART + ".has");
-        // Browsers name their parts as we do.
-        if (Files.exists(part, LinkOption.NOFOLLOW_LINKS) && !Files.exists(record)) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    part + " was not left by Starling, and is not replaced; move it, or save somewhere else");
-        }
-        return new FolderPart(folder.resolve(name), part, record, listing, pieceBytes);
-    }
-
-    /** Pieces have the same places as long as this is the same. */
-    private static byte[] shape(Listing listing, int pieceBytes) {
-        StringBuilder shape = new StringBuilder();
-        if (pieceBytes != listing.pieceBytes()) {
-            shape.append(pieceBytes).append('\n');
-        }
-        listing.entries()
-                .forEach(entry -> shape.append(entry.path())
-                        .append('\0')
-                        .append(entry.bytes())
-                        .append('\n'));
-        return Hashes.sha256(shape.toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Whether something has the names that are needed here, and was not left by an attempt at the same. */
-    static boolean inTheWay(Path folder, String name, Listing listing) {
-        Path record = folder.resolve(name + DownloadFolder.PART + ".has");
-        if (!Files.exists(record)) {
-            return Files.exists(folder.resolve(name + DownloadFolder.PART));
-        }
-        try (InputStream in = Files.newInputStream(record)) {
-            return !Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, listing.pieceBytes()));
-        } catch (IOException unknown) {
-            return true;
-        }
-    }
-
-    /** Whether an attempt at the same has left something; what it has written is added to from now on. */
-    private boolean isKnown() throws IOException {
-        if (!Files.exists(part)) {
-            return false;
-        }
-        // By this channel: the lock would be gone with another one that is closed.
-        ByteBuffer all = ByteBuffer.allocate((int) Math.min(pieces.size(), RECORD_BYTES_MAX));
-        while (all.hasRemaining() && pieces.read(all) >= 0) {
-            // Until it is full.
-        }
-        all.flip();
-        if (all.remaining() < HEAD_BYTES) {
-            return false;
-        }
-        byte[] head = new byte[HEAD_BYTES];
-        all.get(head);
-        if (!Bytes.wrap(head).equals(Bytes.wrap(shape(listing, pieceBytes)))) {
-            return false;
-        }
-        // Padding makes at most one more of each file.
-        long most =
-                Math.ceilDiv(listing.bytes(), pieceBytes) + listing.entries().size();
-        while (all.remaining() >= Integer.BYTES) {
-            int piece = all.getInt();
-            if (piece >= 0 && piece < most) {
-                present.set(piece);
-            }
-        }
-        pieces.position(all.position());
-        return true;
-    }
-
-    private static void delete(Path part) throws IOException {
-        if (!Files.exists(part)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(part)) {
-            all = walk.toList();
-        }
-        for (Path one : all.reversed()) {
-            Files.delete(one);
-        }
-    }
-
-    private Path file(Listing.Entry entry) {
-        return listing.folder() ? part.resolve(entry.path()) : part;
+    private Path file(int entry) {
+        return layout.resolve(top, entry);
     }
 
     @Override
     public BitSet present() {
-        return (BitSet) present.clone();
+        return working.present();
     }
 
     @Override
@@ -206,13 +115,12 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void write(long position, ByteBuffer from) {
-        row.of(position, from.remaining(), (file, at, first, count) -> {
-            Path path = file(file);
+        row.of(position, from.remaining(), (entry, at, first, count) -> {
+            Path path = file(entry);
             try {
                 files.use(path, channel -> {
-                    ByteBuffer buffer = from.slice(from.position() + first, count);
-                    while (buffer.hasRemaining()) {
-                        channel.write(buffer, at + count - buffer.remaining());
+                    if (SparseWrites.write(channel, at, from.slice(from.position() + first, count))) {
+                        hasHoles = true;
                     }
                 });
             } catch (IOException e) {
@@ -237,19 +145,13 @@ final class FolderPart implements Store.Part {
     }
 
     private void readNow(long position, ByteBuffer into) {
-        row.of(position, into.remaining(), (file, at, first, count) -> {
-            Path path = file(file);
+        row.of(position, into.remaining(), (entry, at, first, count) -> {
+            Path path = file(entry);
             if (unchanged != null) {
                 unchanged.check(path);
             }
             try {
-                files.use(path, channel -> {
-                    ByteBuffer buffer = into.slice(into.position() + first, count);
-                    // What is missing counts as wrong, not as a fault.
-                    while (buffer.hasRemaining() && channel.read(buffer, at + count - buffer.remaining()) >= 0) {
-                        // Until it is full.
-                    }
-                });
+                files.use(path, channel -> SparseWrites.read(channel, at, into.slice(into.position() + first, count)));
             } catch (IOException e) {
                 throw DownloadFolder.cannotWrite(path, e);
             }
@@ -258,50 +160,46 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void has(int piece) {
-        try {
-            synchronized (pieces) {
-                pieces.write(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
-            }
-        } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(record, e);
-        }
+        working.add(piece);
+    }
+
+    @Override
+    public void folderMode(int mode) {
+        folderMode = mode;
     }
 
     @Override
     public String finish() {
         place.writeLock().lock();
         try {
-            for (Listing.Entry entry : listing.entries()) {
-                if (!entry.folder() && (entry.bytes() == 0 || resumed)) {
-                    files.use(file(entry), channel -> {
-                        // What an earlier attempt has lost at a file's end was read as zeros, and may have been right.
-                        if (channel.size() < entry.bytes()) {
-                            channel.write(ByteBuffer.allocate(1), entry.bytes() - 1);
-                        }
-                        // No piece checks what was added behind it meanwhile.
-                        channel.truncate(entry.bytes());
-                    });
-                }
+            List<Integer> regular = IntStream.range(0, listing.entries().size())
+                    .filter(entry -> !listing.entries().get(entry).folder() && !layout.isLink(entry))
+                    .boxed()
+                    .toList();
+            for (int entry : regular) {
+                setLength(entry);
             }
             files.close();
-            pieces.close();
-            // Before any file is read-only: another attempt opens them for writing.
-            checkVacant();
-            // Folders last, and from within: writing into them changes their times, and may be forbidden afterwards.
-            for (Listing.Entry entry : listing.entries().reversed()) {
-                dress(file(entry), entry);
+            // Checked before any file becomes read-only, because another attempt opens the files for writing.
+            WorkingFiles.checkVacant(target);
+            for (int entry = 0; entry < listing.entries().size(); entry++) {
+                if (layout.isLink(entry)) {
+                    link(entry);
+                }
             }
-            checkVacant();
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-            Files.deleteIfExists(record);
-            part = target;
+            // A folder comes after its contents, because writing into it changes its time.
+            for (int entry = listing.entries().size() - 1; entry >= 0; entry--) {
+                if (!layout.isLink(entry)) {
+                    setAttributes(entry);
+                }
+            }
+            if (listing.folder()) {
+                modes.applyToFolder(top, folderMode);
+            }
+            working.publish(top, target);
+            top = target;
             files = new OpenChannels(Set.of(StandardOpenOption.READ));
-            unchanged = new Unchanged(
-                    listing.entries().stream()
-                            .filter(entry -> !entry.folder())
-                            .map(this::file)
-                            .toList(),
-                    System::nanoTime);
+            unchanged = new Unchanged(regular.stream().map(this::file).toList(), System::nanoTime);
             return target.toString();
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(target, e);
@@ -310,41 +208,65 @@ final class FolderPart implements Store.Part {
         }
     }
 
-    private void checkVacant() {
-        if (Files.exists(target)) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
+    /** Creates an empty file, restores zeros at the end of a file, and removes what was appended between two attempts. */
+    private void setLength(int entry) throws IOException {
+        long bytes = listing.entries().get(entry).bytes();
+        if (bytes == 0 || hasHoles || working.isResumed()) {
+            files.use(file(entry), channel -> {
+                if (channel.size() < bytes) {
+                    channel.write(ByteBuffer.allocate(1), bytes - 1);
+                }
+                channel.truncate(bytes);
+            });
         }
     }
 
-    private static void dress(Path file, Listing.Entry entry) throws IOException {
-        if (entry.mode() != 0
-                && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            int mode = entry.folder() ? entry.mode() | OWNER : entry.mode();
-            Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-            for (PosixFilePermission one : PosixFilePermission.values()) {
-                if ((mode & 0400 >> one.ordinal()) != 0) {
-                    permissions.add(one);
-                }
-            }
-            Files.setPosixFilePermissions(file, permissions);
+    /** Links are made after the last write, so that nothing is written through one. */
+    private void link(int entry) {
+        String leftOut = "left out: the link \"" + listing.entries().get(entry).path() + "\" (";
+        Optional<String> to = layout.linkTarget(entry);
+        if (to.isEmpty()) {
+            notes.add(leftOut + "its target is not in the folder)");
+            return;
         }
+        try {
+            if (Files.isSymbolicLink(file(entry))) {
+                Files.delete(file(entry));
+            }
+            Files.createSymbolicLink(file(entry), top.getFileSystem().getPath(to.get()));
+        } catch (IOException e) {
+            notes.add(leftOut + FileProblems.text(e) + ")");
+        }
+    }
+
+    private void setAttributes(int number) throws IOException {
+        Listing.Entry entry = listing.entries().get(number);
         if (entry.modifiedMs() > 0) {
-            Files.setLastModifiedTime(file, FileTime.fromMillis(entry.modifiedMs()));
+            Files.setLastModifiedTime(file(number), FileTime.fromMillis(entry.modifiedMs()));
+        }
+        if (entry.folder()) {
+            modes.applyToFolder(file(number), entry.mode());
+        } else {
+            modes.applyToFile(file(number), entry.mode());
+        }
+    }
+
+    @Override
+    public void reportChanges(Consumer<String> to) {
+        place.readLock().lock();
+        try {
+            notes.forEach(to);
+        } finally {
+            place.readLock().unlock();
         }
     }
 
     @Override
     public void close() {
-        try {
+        try (working) {
             files.close();
-            if (pieces.isOpen() && !Files.exists(part)) {
-                // Nothing has come.
-                Files.deleteIfExists(record);
-            }
-            pieces.close();
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(part, e);
+            throw DownloadFolder.cannotWrite(top, e);
         }
     }
 }

@@ -9,34 +9,30 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** Files that somebody has already, and gives to others. They are only read. */
 public final class GivenPart implements Store.Part {
     private final Path root;
-    private final Listing listing;
     private final int pieces;
-    private final Map<String, Path> renamed;
+    /** The path of each entry of the listing. */
+    private final List<Path> paths;
+
     private final Row row;
     private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
 
     private final Unchanged unchanged;
 
-    private GivenPart(Path root, Listing listing, int pieces, Map<String, Path> renamed) throws IOException {
-        this.renamed = renamed;
+    private GivenPart(Path root, Listing listing, int pieces, List<Path> paths) throws IOException {
         this.root = root;
-        this.listing = listing;
         this.pieces = pieces;
+        this.paths = paths;
         row = new Row(listing);
-        unchanged = new Unchanged(
-                listing.entries().stream()
-                        .filter(entry -> !entry.folder())
-                        .map(this::file)
-                        .toList(),
-                System::nanoTime);
+        unchanged = new Unchanged(paths, System::nanoTime);
     }
 
     /**
@@ -47,14 +43,10 @@ public final class GivenPart implements Store.Part {
      * @throws PeerException with STORAGE where one is missing or has another length
      */
     public static GivenPart of(Path path, Listing listing, int pieces) {
-        Map<String, Path> renamed = Map.of();
-        if (listing.folder() && listing.entries().stream().anyMatch(FolderContents::isRenamed)) {
-            try (FolderContents there = FolderContents.readable(path)) {
-                renamed = there.renamed();
-            }
-        }
-        for (Listing.Entry entry : listing.entries()) {
-            Path file = file(path, listing, renamed, entry);
+        List<Path> paths = locate(path, listing);
+        for (int number = 0; number < paths.size(); number++) {
+            Listing.Entry entry = listing.entries().get(number);
+            Path file = paths.get(number);
             long bytes;
             try {
                 bytes = Files.size(file);
@@ -67,7 +59,7 @@ public final class GivenPart implements Store.Part {
             }
         }
         try {
-            return new GivenPart(path, listing, pieces, renamed);
+            return new GivenPart(path, listing, pieces, paths);
         } catch (IOException e) {
             throw cannotRead(path, e);
         }
@@ -77,15 +69,29 @@ public final class GivenPart implements Store.Part {
         return new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
     }
 
-    private static Path file(Path root, Listing listing, Map<String, Path> renamed, Listing.Entry entry) {
-        return listing.folder()
-                ? Objects.requireNonNullElseGet(
-                        renamed.get(entry.path()), () -> root.resolve(SafeNames.path(entry.path())))
-                : root;
-    }
-
-    private Path file(Listing.Entry entry) {
-        return file(root, listing, renamed, entry);
+    /**
+     * The files may have been downloaded onto another file system, and the folder may be read-only. So this takes the first layout whose files
+     * exist. If there is none, it takes the one closest to the listing, for the error message.
+     */
+    private static List<Path> locate(Path root, Listing listing) {
+        Map<String, Path> undecodable = Map.of();
+        if (listing.folder() && listing.entries().stream().anyMatch(FolderContents::isRenamed)) {
+            try (FolderContents there = FolderContents.readable(root)) {
+                undecodable = there.renamed();
+            }
+        }
+        List<Path> paths = new ArrayList<>();
+        for (NameRules rules : NameRules.all()) {
+            Layout layout = new Layout(listing, Map.of(), rules);
+            paths.clear();
+            for (int entry = 0; entry < listing.entries().size(); entry++) {
+                paths.add(undecodable.getOrDefault(listing.entries().get(entry).path(), layout.resolve(root, entry)));
+            }
+            if (layout.renames().isEmpty() || paths.stream().allMatch(Files::exists)) {
+                break;
+            }
+        }
+        return paths;
     }
 
     @Override
@@ -109,7 +115,7 @@ public final class GivenPart implements Store.Part {
     @Override
     public void read(long position, ByteBuffer into) {
         row.of(position, into.remaining(), (entry, at, first, count) -> {
-            Path path = file(entry);
+            Path path = paths.get(entry);
             unchanged.check(path);
             try {
                 files.use(path, channel -> {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,12 +30,14 @@ final class OpenChannels implements AutoCloseable {
     }
 
     private final Set<? extends OpenOption> options;
+    private final FileAttribute<?>[] attributes;
     private final Map<Path, Open> open = new LinkedHashMap<>(16, 0.75f, true);
     private boolean closed;
     private volatile long gaveWayNs = System.nanoTime();
 
-    OpenChannels(Set<? extends OpenOption> options) {
+    OpenChannels(Set<? extends OpenOption> options, FileAttribute<?>... attributes) {
         this.options = options;
+        this.attributes = attributes;
     }
 
     void use(Path file, Use use) throws IOException {
@@ -46,7 +49,7 @@ final class OpenChannels implements AutoCloseable {
             one = open.get(file);
             if (one == null) {
                 makeRoom();
-                one = new Open(FileChannel.open(file, options));
+                one = new Open(FileChannel.open(file, options, attributes));
                 open.put(file, one);
             }
             one.users++;

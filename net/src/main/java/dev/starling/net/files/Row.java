@@ -5,9 +5,9 @@ import java.util.Arrays;
 
 /** Which files the bytes of a listing are in. */
 final class Row {
-    /** A part of one file. */
+    /** A part of one file, given by its index in the listing. */
     interface Each<X extends Exception> {
-        void part(Listing.Entry file, long at, int from, int length) throws X;
+        void part(int entry, long at, int from, int length) throws X;
     }
 
     private final Listing listing;
@@ -33,7 +33,7 @@ final class Row {
             long at = position + done - starts[number];
             int count = (int) Math.min(length - done, file.bytes() - at);
             if (count > 0) {
-                each.part(file, at, done, count);
+                each.part(number, at, done, count);
                 done += count;
             }
             number++;

@@ -1,78 +1,120 @@
 package dev.starling.net.files;
 
-import dev.starling.peer.PeerException;
-import java.io.File;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import java.util.Set;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
 
-/** Names that strangers give to files. None of them leads out of the folder, and none is something else than a file. */
+/** Turns one name that a remote peer chose into a valid local name. {@link Layout} does the same for a whole tree. */
 final class SafeNames {
-    private static final int CHARS_MAX = 255;
-    private static final int BYTES_MAX = 240;
-    private static final int ENDING_BYTES_MAX = 20;
-    /** Characters that Windows has other uses for. */
-    private static final String WINDOWS = "\\:*?\"<>|";
+    /** The limit of common file systems for one name. */
+    static final int LENGTH_MAX = 255;
+    /** Leaves room for the suffixes of the {@link WorkingFiles}. */
+    static final int TOP_LEVEL_BYTES_MAX = 240;
 
-    private static final Set<String> DEVICES = Set.of("con", "prn", "aux", "nul");
+    private static final int EXTENSION_BYTES_MAX = 20;
+    private static final String RESERVED_ON_WINDOWS = "\\:*?\"<>|";
+    private static final Pattern DEVICE =
+            Pattern.compile("(?is)(con|prn|aux|nul|conin\\$|conout\\$|(?:com|lpt)[0-9\u00b9\u00b2\u00b3]) *(?:\\..*)?");
+    /** A drive, a server or a parent folder. Any other backslash is an ordinary character, as in {@code AC\DC.mp3}. */
+    private static final Pattern WINDOWS_PATH = Pattern.compile("(?:[A-Za-z]:|\\\\|\\.\\.?)\\\\");
+
+    private static final Pattern HIDING = Pattern.compile("^[.\\s]+");
 
     private SafeNames() {}
 
-    /** The last part of a name, without what is no letter. */
-    static String own(String name) {
-        String last = name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('\\')) + 1);
-        String plain = last.codePoints()
+    /**
+     * Returns the name for a file or folder that is saved directly in one of the user's folders. It has no directory part and no control
+     * characters. It has no leading dot either: the file would be hidden, and in a home folder a shell might run it.
+     */
+    static String topLevel(String offered, NameRules rules) {
+        String last = lastElement(offered, WINDOWS_PATH.matcher(offered).lookingAt());
+        String visible = HIDING.matcher(last).replaceFirst("");
+        return visible.isEmpty() ? "received" : fitted(element(visible, rules), "", TOP_LEVEL_BYTES_MAX, true);
+    }
+
+    /** Returns the name that earlier releases chose, under which they may have left a partial download. */
+    static String formerTopLevel(String offered) {
+        return fitted(replaced(lastElement(offered, true), false), "", TOP_LEVEL_BYTES_MAX, true);
+    }
+
+    private static String lastElement(String path, boolean backslashSeparates) {
+        int separator = Math.max(path.lastIndexOf('/'), backslashSeparates ? path.lastIndexOf('\\') : -1);
+        return path.substring(separator + 1)
+                .codePoints()
                 .filter(c -> !Character.isISOControl(c))
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString()
                 .strip();
-        String whole = shortened(plain);
-        return isOne(whole) ? whole : "received";
     }
 
-    /** With its ending, and so that disks which take 255 bytes have room for what stands behind it meanwhile. */
-    private static String shortened(String name) {
-        if (bytes(name) <= BYTES_MAX) {
+    /** Returns one element of a path, changed only as far as the file system requires. */
+    static String element(String name, NameRules rules) {
+        String valid = replaced(name, rules.windows());
+        if (rules.windows() && DEVICE.matcher(valid).matches()) {
+            valid = "_" + valid;
+        }
+        valid = fitted(valid, "", LENGTH_MAX, rules.countsBytes());
+        // Windows drops a dot or a space at the end, which would make two names equal.
+        boolean dropped = rules.windows() && (valid.endsWith(".") || valid.endsWith(" "));
+        return dropped ? valid.substring(0, valid.length() - 1) + "_" : valid;
+    }
+
+    private static String replaced(String name, boolean windows) {
+        StringBuilder valid = new StringBuilder(name.length());
+        for (int at = 0; at < name.length(); ) {
+            int c = name.codePointAt(at);
+            boolean refused = c == 0
+                    || (windows && (c < ' ' || RESERVED_ON_WINDOWS.indexOf(c) >= 0))
+                    || (c > 0x7f && !isEncodable(c));
+            valid.appendCodePoint(refused ? '_' : c);
+            at += Character.charCount(c);
+        }
+        return valid.toString();
+    }
+
+    /** False for half of a surrogate pair, and for a character that the locale's encoding of file names lacks. */
+    private static boolean isEncodable(int c) {
+        try {
+            return Path.of(Character.toString(c)).getNameCount() == 1;
+        } catch (InvalidPathException unmappable) {
+            return false;
+        }
+    }
+
+    /** Inserts a number before the extension, as in {@code photo (2).jpg}. */
+    static String numbered(String name, int number, int bytesMax) {
+        return fitted(name, " (" + number + ")", bytesMax, true);
+    }
+
+    /** Shortens a name to a number of UTF-8 bytes, and keeps its extension. */
+    static String shortened(String name, int bytesMax) {
+        return fitted(name, "", bytesMax, true);
+    }
+
+    private static String fitted(String name, String insertion, int lengthMax, boolean countsBytes) {
+        if (insertion.isEmpty() && length(name, countsBytes) <= lengthMax) {
             return name;
         }
         int dot = name.lastIndexOf('.');
-        String end = dot > 0 && bytes(name.substring(dot)) <= ENDING_BYTES_MAX ? name.substring(dot) : "";
-        int length = Math.min(name.length() - end.length(), BYTES_MAX);
-        while (bytes(name.substring(0, length)) + bytes(end) > BYTES_MAX
-                || Character.isHighSurrogate(name.charAt(length - 1))) {
-            length--;
+        int cut = dot > 0 && length(name.substring(dot), true) <= EXTENSION_BYTES_MAX ? dot : name.length();
+        String end = insertion + name.substring(cut);
+        int room = lengthMax - length(end, countsBytes);
+        cut = Math.min(cut, room);
+        while (length(name.substring(0, cut), countsBytes) > room || Character.isHighSurrogate(name.charAt(cut - 1))) {
+            cut--;
         }
-        return name.substring(0, length).strip() + end;
+        String stem = name.substring(0, cut);
+        // Without its spaces, a stem of dots could name the parent folder.
+        return (stem.chars().allMatch(c -> c == '.' || Character.isWhitespace(c)) ? stem : stem.strip()) + end;
     }
 
-    private static int bytes(String name) {
-        return name.getBytes(StandardCharsets.UTF_8).length;
+    private static int length(String name, boolean countsBytes) {
+        return countsBytes ? name.getBytes(StandardCharsets.UTF_8).length : name.length();
     }
 
-    private static boolean isOne(String part) {
-        boolean windows = File.separatorChar == '\\';
-        return !part.isEmpty()
-                && part.length() <= CHARS_MAX
-                && !part.equals(".")
-                && !part.equals("..")
-                && part.indexOf(0) < 0
-                && (!windows
-                        || (part.chars().noneMatch(c -> c < ' ' || WINDOWS.indexOf(c) >= 0)
-                                && !DEVICES.contains(part.toLowerCase(Locale.ROOT))));
-    }
-
-    /**
-     * Checks a path within a folder.
-     *
-     * @throws PeerException with STORAGE for one that leads elsewhere
-     */
-    static String path(String path) {
-        for (String part : path.split("/", -1)) {
-            if (!isOne(part)) {
-                throw new PeerException(
-                        PeerException.Code.STORAGE, "the sender calls a file \"" + path + "\", which is no name here");
-            }
-        }
-        return path;
+    /** Returns the sentence that reports a rename to the user. */
+    static String renamed(String foreign, String local) {
+        return "\"" + foreign + "\" is saved as \"" + local + "\"";
     }
 }

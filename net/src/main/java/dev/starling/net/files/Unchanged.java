@@ -3,10 +3,7 @@ package dev.starling.net.files;
 import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -17,13 +14,11 @@ final class Unchanged {
     private static final long EVERY_NS = 100_000_000;
 
     private static final class State {
-        final long bytes;
-        final FileTime modified;
+        volatile FileStamp stamp;
         volatile long lookedNs;
 
-        State(BasicFileAttributes attributes, long nowNs) {
-            bytes = attributes.size();
-            modified = attributes.lastModifiedTime();
+        State(FileStamp stamp, long nowNs) {
+            this.stamp = stamp;
             lookedNs = nowNs;
         }
     }
@@ -35,9 +30,7 @@ final class Unchanged {
     Unchanged(Iterable<Path> files, LongSupplier clockNs) throws IOException {
         this.clockNs = clockNs;
         for (Path file : files) {
-            states.put(
-                    file,
-                    new State(Files.readAttributes(file, BasicFileAttributes.class), clockNs.getAsLong() - EVERY_NS));
+            states.put(file, new State(FileStamp.of(file), clockNs.getAsLong() - EVERY_NS));
         }
     }
 
@@ -53,10 +46,11 @@ final class Unchanged {
             return;
         }
         try {
-            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-            if (now.size() != state.bytes || !now.lastModifiedTime().equals(state.modified)) {
+            FileStamp now = FileStamp.of(file);
+            if (!now.hasSameContent(state.stamp)) {
                 throw new PeerException(PeerException.Code.STORAGE, file + " has changed meanwhile");
             }
+            state.stamp = now;
             state.lookedNs = nowNs;
         } catch (IOException e) {
             throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);

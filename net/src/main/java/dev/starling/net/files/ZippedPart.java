@@ -1,23 +1,29 @@
 package dev.starling.net.files;
 
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.ProviderNotFoundException;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A folder that comes as a zip file, which is opened when all of it is there. */
+/** A folder that comes as a zip file, which is unpacked when it is complete. The zip file and the unpacked files both lie in {@code NAME.part}. */
 final class ZippedPart implements Store.Part {
     private static final int FILES_MAX = 1_000_000;
     /** Files may grow a little between being counted and being packed. */
@@ -25,15 +31,40 @@ final class ZippedPart implements Store.Part {
 
     private static final int BLOCK_BYTES = 256 << 10;
 
-    private final FolderPart zip;
+    private static final String ZIP = "received.zip";
+
     private final Path target;
     private final long contentBytes;
+    private final Modes modes;
+    private final WorkingFiles working;
+    private final Path packed;
+    private final FileChannel zip;
+    private final List<String> notes;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean complete;
 
-    /** @param contentBytes of all files, as the sender has said: what is more was not agreed on */
-    ZippedPart(FolderPart zip, Path target, long contentBytes) {
-        this.zip = zip;
+    /**
+     * @param contentBytes of all files, as the sender has said: what is more was not agreed on
+     * @param notes what is already known to differ from the sender's version
+     */
+    ZippedPart(Path target, long zipBytes, long contentBytes, List<String> notes) throws IOException {
         this.target = target;
         this.contentBytes = contentBytes;
+        this.notes = new ArrayList<>(notes);
+        modes = Modes.in(target.resolveSibling("."));
+        Listing listing = Listing.file(ZIP, zipBytes, 0, 0);
+        working = new WorkingFiles(target, listing, listing.pieceBytes());
+        packed = working.data().resolve(ZIP);
+        try {
+            // The wormhole protocol cannot resume.
+            WorkingFiles.deleteTree(working.data());
+            modes.makePrivate(Files.createDirectory(working.data()));
+            zip = FileChannel.open(
+                    packed, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            working.close();
+            throw e;
+        }
     }
 
     @Override
@@ -43,33 +74,51 @@ final class ZippedPart implements Store.Part {
 
     @Override
     public void write(long position, byte[] from, int offset, int length) {
-        zip.write(position, from, offset, length);
+        ByteBuffer buffer = ByteBuffer.wrap(from, offset, length).slice();
+        try {
+            while (buffer.hasRemaining()) {
+                zip.write(buffer, position + buffer.position());
+            }
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(packed, e);
+        }
     }
 
     @Override
     public void read(long position, byte[] into, int offset, int length) {
-        zip.read(position, into, offset, length);
+        try {
+            SparseWrites.read(
+                    zip, position, ByteBuffer.wrap(into, offset, length).slice());
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(packed, e);
+        }
     }
 
     @Override
     public void has(int piece) {
-        zip.has(piece);
+        // No later attempt could use the piece.
     }
 
     @Override
     public String finish() {
-        Path packed = Path.of(zip.finish());
-        Path part = target.resolveSibling(target.getFileName() + DownloadFolder.PART);
+        complete = true;
         try {
-            Files.createDirectories(part);
+            zip.close();
+            Path unpacked = Files.createDirectory(working.data().resolve("unpacked"));
             try (FileSystem inside = FileSystems.newFileSystem(
-                    packed, Map.of("enablePosixFileAttributes", true, "accessMode", "readOnly"))) {
-                unpack(inside.getPath("/"), part);
+                    packed,
+                    Map.of(
+                            "enablePosixFileAttributes",
+                            true,
+                            "defaultPermissions",
+                            "---------",
+                            "accessMode",
+                            "readOnly"))) {
+                unpack(inside.getPath("/"), unpacked);
             }
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-            Files.delete(packed);
+            working.publish(unpacked, target);
             return target.toString();
-        } catch (IOException e) {
+        } catch (IOException | ProviderNotFoundException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "cannot unpack " + packed + ", which stays there: " + e.getMessage(),
@@ -80,24 +129,31 @@ final class ZippedPart implements Store.Part {
     private void unpack(Path from, Path into) throws IOException {
         List<Path> all;
         try (Stream<Path> walk = Files.walk(from)) {
-            all = walk.limit(FILES_MAX + 1L).toList();
+            all = walk.skip(1).limit(FILES_MAX + 1L).sorted().toList();
         }
         if (all.size() > FILES_MAX) {
             throw new IOException("more than " + FILES_MAX + " files");
         }
-        long left = contentBytes + contentBytes / 10 + MORE_BYTES;
+        List<Listing.Entry> entries = new ArrayList<>();
         for (Path one : all) {
-            String name = from.relativize(one).toString();
-            if (name.isEmpty()) {
-                continue;
-            }
-            Path to = into.resolve(SafeNames.path(name.endsWith("/") ? name.substring(0, name.length() - 1) : name));
-            if (Files.isDirectory(one)) {
-                Files.createDirectories(to);
+            PosixFileAttributes attributes = Files.readAttributes(one, PosixFileAttributes.class);
+            int mode = Modes.bits(attributes.permissions());
+            // An entry that its owner could not read comes from a system without modes.
+            entries.add(new Listing.Entry(
+                    one.toString().substring(1), attributes.isDirectory(), 0, (mode & 0400) == 0 ? 0 : mode, 0));
+        }
+        Layout layout = Layout.in(into, new Listing("", true, entries), Map.of());
+        notes.addAll(layout.renames());
+        long left = contentBytes + contentBytes / 10 + MORE_BYTES;
+        for (int number = 0; number < all.size(); number++) {
+            Listing.Entry entry = entries.get(number);
+            Path to = layout.resolve(into, number);
+            if (entry.folder()) {
+                modes.applyToFolder(Files.createDirectory(to), entry.mode());
             } else {
-                Files.createDirectories(to.getParent());
-                left = copy(one, to, left);
-                dress(one, to);
+                left = copy(all.get(number), to, left);
+                Files.setLastModifiedTime(to, Files.getLastModifiedTime(all.get(number)));
+                modes.applyToFile(to, entry.mode());
             }
         }
     }
@@ -106,7 +162,7 @@ final class ZippedPart implements Store.Part {
         long left = room;
         byte[] block = new byte[BLOCK_BYTES];
         try (InputStream in = Files.newInputStream(from);
-                OutputStream out = Files.newOutputStream(to)) {
+                OutputStream out = Files.newOutputStream(to, StandardOpenOption.CREATE_NEW)) {
             for (int count = in.read(block); count >= 0; count = in.read(block)) {
                 left -= count;
                 if (left < 0) {
@@ -118,19 +174,23 @@ final class ZippedPart implements Store.Part {
         return left;
     }
 
-    /** What their owner may do with files, others may not do more; a file without any mode gets the usual one. */
-    private static void dress(Path from, Path to) throws IOException {
-        if (to.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(from);
-            if (permissions.contains(PosixFilePermission.OWNER_READ)) {
-                Files.setPosixFilePermissions(to, permissions);
-            }
-        }
-        Files.setLastModifiedTime(to, Files.getLastModifiedTime(from));
+    @Override
+    public void reportChanges(Consumer<String> to) {
+        notes.forEach(to);
     }
 
     @Override
     public void close() {
-        zip.close();
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        try (working) {
+            zip.close();
+            if (!complete) {
+                WorkingFiles.deleteTree(working.data());
+            }
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(packed, e);
+        }
     }
 }

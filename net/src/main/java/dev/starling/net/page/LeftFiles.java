@@ -9,13 +9,13 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +26,6 @@ final class LeftFiles implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int NAME_CHARS_MAX = 1000;
     private static final int AT_ONCE_MAX = 100;
-    /** Leaves room in a file's name for a number, and for what stands behind it until all has come. */
-    private static final int OWN_NAME_BYTES_MAX = 240;
-
-    private static final int ENDING_CHARS_MAX = 20;
 
     /** Who leaves what: a file of the same name, length and time from the same machine is the same one. */
     private record Which(String who, String name, long bytes, long modifiedMs) {}
@@ -140,23 +136,12 @@ final class LeftFiles implements AutoCloseable {
         ends(idle.getKey(), idle.getValue());
     }
 
-    /** Phones call many photos the same. A name with a dot in front would be hidden, and in a home folder a shell might run it. */
+    /** Phones give many photos the same name, so a name that is taken gets a number. */
     private DownloadFolder place(Listing listing) {
-        String own = String.valueOf(
-                        DownloadFolder.of(into, listing.name()).target().getFileName())
-                .replaceFirst("^[.\\s]+", "");
-        int dot = own.lastIndexOf('.');
-        int cut = dot > 0 && own.length() - dot <= ENDING_CHARS_MAX ? dot : own.length();
-        String stem = own.substring(0, cut);
-        String end = own.substring(cut);
-        while ((stem + end).getBytes(StandardCharsets.UTF_8).length > OWN_NAME_BYTES_MAX) {
-            stem = stem.substring(0, stem.offsetByCodePoints(stem.length(), -1));
-        }
-        DownloadFolder place = DownloadFolder.of(into, stem + end);
-        for (int number = 2; place.exists() || place.inTheWay(listing) || isComing(place.target()); number++) {
-            place = DownloadFolder.of(into, stem + " (" + number + ")" + end);
-        }
-        return place;
+        Predicate<DownloadFolder> taken =
+                place -> place.exists() || isComing(place.target()) || place.inTheWay(listing);
+        DownloadFolder named = DownloadFolder.of(into, listing.name());
+        return taken.test(named) ? named.beside(taken) : named;
     }
 
     private boolean isComing(Path target) {
@@ -179,6 +164,7 @@ final class LeftFiles implements AutoCloseable {
             FilePage.say(exchange, 409, Long.toString(file.done));
         } else {
             watch.took(where, which.bytes, person.who);
+            file.part.reportChanges(watch::problem);
             FilePage.say(exchange, 201, String.valueOf(file.target.getFileName()));
         }
     }

@@ -3,10 +3,12 @@ package dev.starling.net.web;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.TextLink;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +88,9 @@ public final class TextClient implements TextLink {
         Throwable cause = failed;
         while (cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+            return "the host name cannot be resolved: there is no such name, or the name servers do not answer";
         }
         if (cause instanceof ClosedChannelException) {
             return "no connection comes about";

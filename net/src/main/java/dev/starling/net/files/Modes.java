@@ -1,0 +1,122 @@
+package dev.starling.net.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Applies a sender's POSIX permissions, less the receiver's umask. Does nothing on a file system that has no permissions. */
+final class Modes {
+    /** Leaves every file with its default permissions. */
+    static final Modes NONE = new Modes(0);
+
+    private static final int ALL = 0777;
+    private static final int OWNER = 0700;
+    private static final int OWNER_READ_WRITE = 0600;
+
+    private final int allowed;
+
+    private Modes(int allowed) {
+        this.allowed = allowed;
+    }
+
+    /** Java cannot read the umask, so this creates a file with all permissions in the folder and sees which of them remain. */
+    static Modes in(Path folder) throws IOException {
+        if (!isPosix(folder)) {
+            return NONE;
+        }
+        Path probe = Files.createTempFile(
+                folder.toAbsolutePath(), ".starling-", "", PosixFilePermissions.asFileAttribute(permissions(ALL)));
+        try {
+            int allowed = of(probe);
+            return isChangeable(probe) ? new Modes(allowed) : NONE;
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    /** FAT and some network file systems refuse every change of permissions. */
+    private static boolean isChangeable(Path file) {
+        try {
+            Files.setPosixFilePermissions(file, permissions(OWNER_READ_WRITE));
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Returns the nine permission bits of a file, or 0 if its file system has none. */
+    static int of(Path file) throws IOException {
+        return isPosix(file) ? bits(Files.getPosixFilePermissions(file)) : 0;
+    }
+
+    static int bits(Set<PosixFilePermission> permissions) {
+        int mode = 0;
+        for (PosixFilePermission one : PosixFilePermission.values()) {
+            mode |= permissions.contains(one) ? bit(one) : 0;
+        }
+        return mode;
+    }
+
+    private static int bit(PosixFilePermission permission) {
+        return switch (permission) {
+            case OWNER_READ -> 0400;
+            case OWNER_WRITE -> 0200;
+            case OWNER_EXECUTE -> 0100;
+            case GROUP_READ -> 040;
+            case GROUP_WRITE -> 020;
+            case GROUP_EXECUTE -> 010;
+            case OTHERS_READ -> 04;
+            case OTHERS_WRITE -> 02;
+            case OTHERS_EXECUTE -> 01;
+        };
+    }
+
+    private static Set<PosixFilePermission> permissions(int mode) {
+        Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
+        for (PosixFilePermission one : PosixFilePermission.values()) {
+            if ((mode & bit(one)) != 0) {
+                permissions.add(one);
+            }
+        }
+        return permissions;
+    }
+
+    /** Returns the attributes with which only the owner can open a new file. */
+    FileAttribute<?>[] privateFile() {
+        return allowed == 0
+                ? new FileAttribute<?>[0]
+                : new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions(OWNER_READ_WRITE))};
+    }
+
+    /** Restricts an existing file or folder to its owner. */
+    void makePrivate(Path path) throws IOException {
+        set(path, Files.isDirectory(path) ? OWNER : OWNER_READ_WRITE);
+    }
+
+    /** @param mode the sender's, or 0 if it is unknown */
+    void applyToFile(Path file, int mode) throws IOException {
+        if (mode != 0) {
+            set(file, mode & allowed);
+        }
+    }
+
+    /** @param mode the sender's, or 0 for the default. The owner keeps full access. */
+    void applyToFolder(Path folder, int mode) throws IOException {
+        set(folder, ((mode == 0 ? ALL : mode) & allowed) | OWNER);
+    }
+
+    private void set(Path path, int mode) throws IOException {
+        if (allowed != 0) {
+            Files.setPosixFilePermissions(path, permissions(mode));
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package dev.starling.net.files;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The exclusive claim on the two names that a download uses until it is complete. {@code NAME.part} holds the data. The record
+ * {@code NAME.part.has} holds a hash of the listing and four bytes for each complete piece. A file with either name that Starling did not
+ * create is never changed.
+ */
+final class WorkingFiles implements Closeable {
+    private static final String PART = ".part";
+    private static final String RECORD = ".part.has";
+    private static final int HEAD_BYTES = 32;
+    private static final int RECORD_BYTES_MAX = 1 << 30;
+    private static final int PLAUSIBLE_PIECES = 1 << 24;
+
+    private final Path part;
+    private final Path record;
+    private final FileChannel channel;
+    private final BitSet present = new BitSet();
+    private final boolean resumed;
+
+    /**
+     * Claims the working files of a target, and reads the record if an earlier attempt at the same listing left one.
+     *
+     * @throws PeerException with STORAGE if a name is taken by another program or another download
+     */
+    WorkingFiles(Path target, Listing listing, int pieceBytes) throws IOException {
+        part = part(target);
+        record = record(target);
+        boolean recorded = Files.exists(record, NOFOLLOW_LINKS);
+        // Browsers also use the suffix ".part".
+        if (Files.isSymbolicLink(part) || (Files.exists(part) && !recorded)) {
+            throw foreign(part);
+        }
+        if (recorded && !Files.isRegularFile(record, NOFOLLOW_LINKS)) {
+            throw foreign(record);
+        }
+        channel = FileChannel.open(
+                record, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, NOFOLLOW_LINKS);
+        try {
+            lock();
+            resumed = resume(listing, pieceBytes);
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    static Path part(Path target) {
+        return sibling(target, PART);
+    }
+
+    private static Path record(Path target) {
+        return sibling(target, RECORD);
+    }
+
+    private static Path sibling(Path target, String suffix) {
+        String name = String.valueOf(target.getFileName());
+        return target.resolveSibling(SafeNames.shortened(name, SafeNames.LENGTH_MAX - RECORD.length()) + suffix);
+    }
+
+    private static PeerException foreign(Path path) {
+        return new PeerException(
+                PeerException.Code.STORAGE,
+                path + " was not left by Starling, and is not replaced; move it, or save somewhere else");
+    }
+
+    /** Two downloads into the same files would undo each other's work. */
+    private void lock() throws IOException {
+        FileLock lock;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            lock = null;
+        } catch (IOException unsupported) {
+            // Some network file systems have no locks.
+            return;
+        }
+        if (lock == null) {
+            throw new PeerException(PeerException.Code.STORAGE, part + " is being written by another program");
+        }
+    }
+
+    /** Returns whether an earlier attempt is continued; otherwise starts a new record. */
+    private boolean resume(Listing listing, int pieceBytes) throws IOException {
+        // Closing a second channel to the record would release the lock.
+        ByteBuffer all = ByteBuffer.allocate((int) Math.min(channel.size(), RECORD_BYTES_MAX));
+        while (all.hasRemaining() && channel.read(all) >= 0) {
+            // Reads until the buffer is full.
+        }
+        all.flip();
+        byte[] shape = shape(listing, pieceBytes);
+        boolean same = all.limit() >= HEAD_BYTES && all.slice(0, HEAD_BYTES).equals(ByteBuffer.wrap(shape));
+        boolean begun = Files.exists(part);
+        if (same && begun) {
+            // Padding adds at most one piece for each file.
+            long pieces = Math.ceilDiv(listing.bytes(), pieceBytes)
+                    + listing.entries().size();
+            all.position(HEAD_BYTES);
+            while (all.remaining() >= Integer.BYTES) {
+                int piece = all.getInt();
+                if (piece >= 0 && piece < pieces) {
+                    present.set(piece);
+                }
+            }
+            channel.position(all.position());
+            return true;
+        }
+        // A crash or a full disk can leave an empty record, but only before the part exists.
+        if (!same && !isRecord(all) && (begun || all.hasRemaining())) {
+            throw foreign(begun ? part : record);
+        }
+        if (begun && all.limit() > HEAD_BYTES) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    part + " is of another download, or of another version, and is not replaced; remove it, or save"
+                            + " somewhere else");
+        }
+        deleteTree(part);
+        channel.truncate(0).write(ByteBuffer.wrap(shape));
+        return false;
+    }
+
+    /** The format has no magic number. A record is recognized by a head that looks like a hash, followed by small numbers. */
+    private static boolean isRecord(ByteBuffer all) {
+        return all.limit() >= HEAD_BYTES
+                && all.limit() % Integer.BYTES == 0
+                && IntStream.range(0, HEAD_BYTES).anyMatch(at -> all.get(at) < 0)
+                && IntStream.range(0, HEAD_BYTES).map(all::get).distinct().count() >= HEAD_BYTES / 2
+                && IntStream.range(HEAD_BYTES / Integer.BYTES, all.limit() / Integer.BYTES)
+                        .map(index -> all.getInt(index * Integer.BYTES))
+                        .allMatch(piece -> piece >= 0 && piece < PLAUSIBLE_PIECES);
+    }
+
+    /** Pieces keep their positions as long as this hash stays the same. */
+    private static byte[] shape(Listing listing, int pieceBytes) {
+        StringBuilder shape = new StringBuilder();
+        if (pieceBytes != listing.pieceBytes()) {
+            shape.append(pieceBytes).append('\n');
+        }
+        for (Listing.Entry entry : listing.entries()) {
+            shape.append(entry.path()).append('\0').append(entry.bytes()).append('\n');
+        }
+        return Hashes.sha256(shape.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether either working name of a target is in use. */
+    static boolean exist(Path target) {
+        return Files.exists(record(target), NOFOLLOW_LINKS) || Files.exists(part(target), NOFOLLOW_LINKS);
+    }
+
+    /** Returns whether the working files of a target belong to an attempt at this listing. */
+    static boolean belongTo(Path target, Listing listing, int pieceBytes) {
+        if (!Files.isRegularFile(record(target), NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(record(target))) {
+            return Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, pieceBytes));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Deletes a file or a folder, if it exists, without following links. */
+    static void deleteTree(Path top) throws IOException {
+        if (!Files.exists(top, NOFOLLOW_LINKS)) {
+            return;
+        }
+        List<Path> all;
+        try (Stream<Path> walk = Files.walk(top)) {
+            all = walk.toList();
+        }
+        for (Path one : all.reversed()) {
+            Files.delete(one);
+        }
+    }
+
+    /** @throws PeerException with STORAGE if something has taken the target's name since the download began */
+    static void checkVacant(Path target) {
+        if (Files.exists(target, NOFOLLOW_LINKS)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
+        }
+    }
+
+    Path data() {
+        return part;
+    }
+
+    boolean isResumed() {
+        return resumed;
+    }
+
+    /** Returns the pieces that earlier attempts recorded. */
+    BitSet present() {
+        return (BitSet) present.clone();
+    }
+
+    synchronized void add(int piece) {
+        try {
+            channel.write(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(record, e);
+        }
+    }
+
+    /** Moves the result, which is the part or lies in it, to the target, and removes the working files. */
+    void publish(Path result, Path target) throws IOException {
+        checkVacant(target);
+        Files.move(result, target);
+        deleteTree(part);
+        close();
+    }
+
+    /** Releases the claim. The record stays only if there is a part. */
+    @Override
+    public void close() throws IOException {
+        try (channel) {
+            if (channel.isOpen() && !Files.exists(part)) {
+                Files.deleteIfExists(record);
+            }
+        }
+    }
+}
