@@ -2,8 +2,8 @@ package dev.starling.bittorrent;
 
 import dev.starling.core.Bytes;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -84,16 +84,27 @@ public final class Bencoded {
 
     /** A string as text: UTF-8 or, where it is not that, the Western letters that old programs wrote. */
     public Optional<String> text() {
+        return text(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Decodes a string as UTF-8 or, if it is not valid UTF-8, in the declared encoding. ISO 8859-1 is the last resort. */
+    Optional<String> text(Charset declared) {
         if (!isBytes()) {
             return Optional.empty();
         }
+        return decoded(StandardCharsets.UTF_8)
+                .or(() -> decoded(declared))
+                .or(() -> decoded(StandardCharsets.ISO_8859_1));
+    }
+
+    private Optional<String> decoded(Charset charset) {
         int content = content();
-        ByteBuffer bytes = ByteBuffer.wrap(source, content, to - content);
         try {
-            CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(bytes);
-            return Optional.of(text.toString());
-        } catch (CharacterCodingException old) {
-            return Optional.of(new String(source, content, to - content, StandardCharsets.ISO_8859_1));
+            return Optional.of(charset.newDecoder()
+                    .decode(ByteBuffer.wrap(source, content, to - content))
+                    .toString());
+        } catch (CharacterCodingException otherEncoding) {
+            return Optional.empty();
         }
     }
 

@@ -23,6 +23,7 @@ final class FileTree {
     private static final int PIECE_BYTES_MIN = 16 << 10;
 
     private final List<Metainfo.File> files = new ArrayList<>();
+    private final List<Metainfo.Attributes> attributes = new ArrayList<>();
     /** Of those that have something in them. */
     private final List<Root> roots = new ArrayList<>();
 
@@ -52,6 +53,10 @@ final class FileTree {
             throw new IllegalArgumentException("the torrent names no files");
         }
         return tree;
+    }
+
+    List<Metainfo.Attributes> attributes() {
+        return List.copyOf(attributes);
     }
 
     List<Metainfo.File> files(String name, boolean folder) {
@@ -126,13 +131,15 @@ final class FileTree {
     }
 
     private void add(List<String> path, Bencoded file) {
-        long length = file.number("length", -1);
+        long length = TorrentPaths.length(file);
         if (length < 0 || length > BYTES_MAX - at || files.size() > FILES_MAX) {
             throw new IllegalArgumentException("a file of the torrent has no length, or there are too many");
         }
         pad();
-        files.add(new Metainfo.File(Metainfo.path(path, false), length, false));
-        letters += files.getLast().path().length();
+        String original = TorrentPaths.joined(path);
+        files.add(new Metainfo.File(TorrentPaths.confined(original), length, false));
+        attributes.add(TorrentPaths.attributes(file, original));
+        letters += original.length();
         if (letters > LETTERS_MAX) {
             throw new IllegalArgumentException("the torrent's paths have more than " + LETTERS_MAX + " letters in all");
         }

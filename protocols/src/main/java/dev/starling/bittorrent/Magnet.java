@@ -3,12 +3,14 @@ package dev.starling.bittorrent;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multibase;
+import dev.starling.text.Texts;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * An address that stands for a torrent (BEP 9).
@@ -24,6 +26,8 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     private static final String FIRST = "urn:btih:";
     private static final String SECOND = "urn:btmh:1220";
     private static final int MANY = 200;
+    /** An ampersand, also as HTML and JSON escape it. */
+    private static final Pattern SEPARATOR = Pattern.compile("(?i)(?:&|\\\\u0026)(?:amp;|#0*38;|#x0*26;)*+");
 
     /** Keeps copies. */
     public Magnet {
@@ -31,25 +35,30 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         peers = List.copyOf(peers);
     }
 
-    /** @throws IllegalArgumentException for what is none, with the reason for people */
-    public static Magnet parse(String text) {
-        if (!text.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+    /**
+     * Parses a link as people paste it: also in quotes, in capitals, or with its ampersands escaped as in the source of a web page.
+     *
+     * @throws IllegalArgumentException for what is none, with the reason for people
+     */
+    public static Magnet parse(String pasted) {
+        String text = Texts.pasted(pasted);
+        if (!startsWith(text, SCHEME)) {
             throw new IllegalArgumentException("a magnet link begins with " + SCHEME);
         }
         Bytes hash = Bytes.EMPTY;
         String name = "";
         List<String> trackers = new ArrayList<>();
         List<Endpoint> peers = new ArrayList<>();
-        for (String part : text.strip().substring(SCHEME.length()).split("&", MANY)) {
+        for (String part : SEPARATOR.split(text.substring(SCHEME.length()), MANY)) {
             int equals = part.indexOf('=');
             String key = equals < 0 ? part : part.substring(0, equals);
             String value = decoded(part.substring(equals + 1));
             // Several of one kind may be numbered: tr.1, tr.2.
             switch (key.toLowerCase(Locale.ROOT).replaceFirst("\\.[0-9]+$", "")) {
                 // A hybrid torrent has both; the first version's is what most peers know.
-                case "xt" -> hash = hash.isEmpty() || value.startsWith(FIRST) ? hash(value, hash) : hash;
+                case "xt" -> hash = hash.isEmpty() || startsWith(value, FIRST) ? hash(value, hash) : hash;
                 case "dn" -> name = value;
-                case "tr" -> trackers.add(value);
+                case "tr" -> trackers.add(withLowerCaseScheme(value));
                 case "x.pe" -> addAddress(value, peers);
                 default -> {
                     // Addresses in other networks, or where it can be had by other means.
@@ -60,6 +69,15 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + FIRST + "…");
         }
         return new Magnet(hash, name, trackers, peers);
+    }
+
+    private static boolean startsWith(String text, String prefix) {
+        return text.regionMatches(true, 0, prefix, 0, prefix.length());
+    }
+
+    private static String withLowerCaseScheme(String url) {
+        int end = Math.max(0, url.indexOf("://"));
+        return url.substring(0, end).toLowerCase(Locale.ROOT) + url.substring(end);
     }
 
     /** Web pages leave a percent sign in a name as it is. */
@@ -77,14 +95,14 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     }
 
     private static Bytes hash(String topic, Bytes otherwise) {
-        if (topic.startsWith(SECOND)) {
+        if (startsWith(topic, SECOND)) {
             String digits = topic.substring(SECOND.length());
             if (!digits.matches("[0-9A-Fa-f]{64}")) {
                 throw new IllegalArgumentException("the magnet link's hash of version 2 has 64 digits, not " + digits);
             }
             return Bytes.fromHex(digits).slice(0, Metainfo.HASH_BYTES);
         }
-        if (!topic.startsWith(FIRST)) {
+        if (!startsWith(topic, FIRST)) {
             return otherwise;
         }
         String digits = topic.substring(FIRST.length());

@@ -2,18 +2,23 @@ package dev.starling.bittorrent;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * What a torrent file says (BEP 3, 12, 19, 27, 47, 52): which files there are, and how their pieces are told from wrong ones. The contents of all files, one behind
  * the other, are one row of bytes.
  *
- * @param name of the file, or of the folder that all files are in
+ * <p>The name and the paths are those of the torrent, as web seeds need them, less empty elements, {@code .} and {@code ..}. They may still
+ * occur twice or be invalid on a file system; {@code dev.starling.net.files.DownloadFolder} maps them to local names.
+ *
+ * @param name of the file, or of the folder that all files are in; may contain {@code /}
  * @param folder whether there is one
  * @param pieceBytes the length of each piece but the last
  * @param hashes 20 bytes for each piece, or 32 in a torrent of version 2 alone; none where only peers know them
@@ -43,7 +48,6 @@ public record Metainfo(
     private static final int VALUES_MAX = 3_000_000;
     private static final int PIECE_BYTES_MAX = 1 << 29;
     private static final int FILES_MAX = 1_000_000;
-    private static final int PATH_LETTERS_MAX = 4_096;
     private static final int TIERS_MAX = 2_000;
     private static final int TRACKERS_MAX = 200;
     private static final Bencoded NOTHING = Bencoded.read(new byte[] {'d', 'e'}, 1);
@@ -57,6 +61,17 @@ public record Metainfo(
      */
     public record File(String path, long bytes, boolean padding) {}
 
+    /**
+     * What a torrent says about a file besides its path and length.
+     *
+     * @param originalPath the path as it was written, if {@link File#path} differs from it
+     * @param folder whether the entry stands for an empty folder, which some programs write as a path with an empty last element
+     * @param executable the attribute {@code x} of BEP 47
+     * @param link the unchecked target, if the entry is a symbolic link (BEP 47)
+     */
+    public record Attributes(
+            Optional<String> originalPath, boolean folder, boolean executable, Optional<String> link) {}
+
     /** Keeps copies. */
     public Metainfo {
         files = List.copyOf(files);
@@ -65,14 +80,14 @@ public record Metainfo(
     }
 
     /**
-     * Reads a torrent file.
+     * Reads a torrent file. Bytes after its end are ignored.
      *
      * @throws IllegalArgumentException for what is none, or a hostile one, with the reason for people
      */
     public static Metainfo read(byte[] file) {
         Bencoded all;
         try {
-            all = Bencoded.read(file, VALUES_MAX);
+            all = Bencoded.first(file, VALUES_MAX);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("this is no torrent file: " + e.getMessage(), e);
         }
@@ -97,7 +112,7 @@ public record Metainfo(
         List<String> webSeeds = all.get("url-list")
                 .map(urls -> urls.text().map(List::of).orElseGet(() -> texts(urls)))
                 .orElse(List.of());
-        return of(info, all.get("piece layers").orElse(NOTHING), trackers, webSeeds);
+        return of(info, all.get("piece layers").orElse(NOTHING), TorrentPaths.encoding(all), trackers, webSeeds);
     }
 
     private static List<String> texts(Bencoded list) {
@@ -111,31 +126,30 @@ public record Metainfo(
 
     /** Reads the part that peers give to each other; the caller has compared its hash. */
     public static Metainfo ofInfo(Bytes info, List<List<String>> trackers) {
-        return of(Bencoded.read(info.shared(), VALUES_MAX), NOTHING, trackers, List.of());
+        return of(Bencoded.read(info.shared(), VALUES_MAX), NOTHING, StandardCharsets.ISO_8859_1, trackers, List.of());
     }
 
-    private static Metainfo of(Bencoded info, Bencoded layers, List<List<String>> trackers, List<String> webSeeds) {
-        String name = info.text("name.utf-8", info.text("name", ""));
-        if (!isName(name)) {
-            throw new IllegalArgumentException(
-                    "the torrent calls itself \"" + name + "\", which is no name for a file");
-        }
+    private static Metainfo of(
+            Bencoded info, Bencoded layers, Charset encoding, List<List<String>> trackers, List<String> webSeeds) {
+        String originalName = TorrentPaths.name(info, encoding);
+        String name = TorrentPaths.confined(originalName);
         long pieceBytes = info.number("piece length", 0);
         if (pieceBytes < 1 || pieceBytes > PIECE_BYTES_MAX) {
             throw new IllegalArgumentException("pieces of " + pieceBytes + " bytes; they have 1 to " + PIECE_BYTES_MAX);
         }
         Bytes hashes = info.bytes("pieces");
-        boolean onlySecond = hashes.isEmpty() && info.number("meta version", 1) == 2;
-        boolean folder = onlySecond ? !isSingle(info, name) : info.get("files").isPresent();
+        boolean onlySecond = isOnlySecond(info);
+        boolean folder =
+                onlySecond ? !isSingle(info, originalName) : info.get("files").isPresent();
         List<File> files;
         if (onlySecond) {
             FileTree tree = FileTree.read(info);
             files = tree.files(name, folder);
             hashes = tree.hashes(layers);
         } else {
-            files = folder ? listed(info) : List.of(new File(name, length(info), false));
+            files = folder ? listed(info, encoding) : List.of(new File(name, length(info), false));
         }
-        distinct(files);
+        checkLengths(files);
         Metainfo read = new Metainfo(
                 name,
                 folder,
@@ -160,6 +174,10 @@ public record Metainfo(
         return read;
     }
 
+    private static boolean isOnlySecond(Bencoded info) {
+        return info.bytes("pieces").isEmpty() && info.number("meta version", 1) == 2;
+    }
+
     private static boolean isSingle(Bencoded info, String name) {
         Map<String, Bencoded> tree = info.get("file tree")
                 .filter(root -> root.keys() == 1)
@@ -171,79 +189,58 @@ public record Metainfo(
     }
 
     private static long length(Bencoded file) {
-        long length = file.number("length", -1);
+        long length = TorrentPaths.length(file);
         if (length < 0) {
             throw new IllegalArgumentException("a file of the torrent has no length");
         }
         return length;
     }
 
-    private static List<File> listed(Bencoded info) {
+    private static List<File> listed(Bencoded info, Charset encoding) {
         List<Bencoded> given = info.items("files");
         if (given.isEmpty() || given.size() > FILES_MAX) {
             throw new IllegalArgumentException("a torrent has 1 to " + FILES_MAX + " files, not " + given.size());
         }
         List<File> files = new ArrayList<>(given.size());
         for (Bencoded file : given) {
-            List<Bencoded> names = file.items(file.get("path.utf-8").isPresent() ? "path.utf-8" : "path");
-            if (names.size() > PATH_LETTERS_MAX) {
-                throw new IllegalArgumentException("the torrent has a path of " + names.size() + " names; at most "
-                        + PATH_LETTERS_MAX + " letters are taken");
-            }
-            List<String> path =
-                    names.stream().map(name -> name.text().orElse("")).toList();
-            boolean padding = file.text("attr", "").contains("p");
-            files.add(new File(path(path, padding), length(file), padding));
+            String path = TorrentPaths.confined(TorrentPaths.path(file, encoding));
+            files.add(new File(path, length(file), TorrentPaths.has(file, 'p')));
         }
         return files;
     }
 
-    /** The names of a path as one, none of which leads elsewhere. */
-    static String path(List<String> names, boolean padding) {
-        long letters = names.stream().mapToLong(name -> name.length() + 1L).sum() - 1;
-        if (letters > PATH_LETTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "the torrent has a path of " + letters + " letters; at most " + PATH_LETTERS_MAX + " are taken");
-        }
-        if (!padding && (names.isEmpty() || !names.stream().allMatch(Metainfo::isName))) {
-            throw new IllegalArgumentException("the torrent calls a file \"" + String.join("/", names)
-                    + "\", which leads out of its folder or is no name");
-        }
-        return String.join("/", names);
-    }
-
-    private static boolean isName(String name) {
-        return !name.isEmpty()
-                && !name.equals(".")
-                && !name.equals("..")
-                && name.chars().noneMatch(c -> c == '/' || c == 0);
-    }
-
-    /** No file stands where another one does, or where a folder has to be; the lengths have a sum. */
-    private static void distinct(List<File> files) {
-        TreeSet<String> seen = new TreeSet<>();
+    private static void checkLengths(List<File> files) {
         long sum = 0;
         for (File file : files) {
             if (file.bytes() > BYTES_MAX - sum) {
                 throw new IllegalArgumentException("the torrent's files are longer than any disk");
             }
             sum += file.bytes();
-            if (file.padding()) {
-                continue;
-            }
-            if (!seen.add(file.path())) {
-                throw new IllegalArgumentException("the torrent has \"" + file.path() + "\" twice");
-            }
-        }
-        for (String path : seen) {
-            String below = seen.ceiling(path + "/");
-            if (below != null && below.startsWith(path + "/")) {
-                throw new IllegalArgumentException("the torrent has \"" + path + "\" as a file and as a folder");
-            }
         }
         if (sum == 0) {
             throw new IllegalArgumentException("there is nothing in the torrent's files");
         }
+    }
+
+    /** Returns the name as it was written, if {@link #name} differs from it. */
+    public Optional<String> originalName() {
+        return TorrentPaths.ifRepaired(
+                TorrentPaths.name(Bencoded.read(info.shared(), VALUES_MAX), StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns the attributes of each file that is not padding, in order. Each call parses {@link #info} again. */
+    public List<Attributes> attributes() {
+        Bencoded table = Bencoded.read(info.shared(), VALUES_MAX);
+        if (isOnlySecond(table)) {
+            return FileTree.read(table).attributes();
+        }
+        if (!folder) {
+            return List.of(TorrentPaths.attributes(table, name));
+        }
+        return table.items("files").stream()
+                .filter(file -> !TorrentPaths.has(file, 'p'))
+                .map(file -> TorrentPaths.attributes(file, TorrentPaths.path(file, StandardCharsets.ISO_8859_1)))
+                .toList();
     }
 
     /** Whether its pieces are known by version 2 alone, where each ends with its file and padding is never sent. */

@@ -102,18 +102,73 @@ class MetainfoTest {
     }
 
     @Test
-    void names_that_lead_elsewhere_are_refused() {
-        for (String[] path : new String[][] {{"..", "x"}, {"a/b"}, {"."}, {""}, {}}) {
-            assertThatThrownBy(() -> torrent(folder(file(20_000, path)))).hasMessageContaining("calls a file");
-        }
+    void paths_are_confined_to_the_folder() {
+        Map<List<String>, String> expected = Map.of(
+                List.of("..", "x"), "x",
+                List.of("", "a"), "a",
+                List.of("/etc/../passwd"), "etc/passwd",
+                List.of("a\0b"), "a_b",
+                List.of("."), "_",
+                List.of(""), "_",
+                List.of(), "_");
+        expected.forEach((path, confined) -> {
+            Metainfo torrent = torrent(folder(file(20_000, path.toArray(String[]::new))));
+            assertThat(torrent.files().getFirst().path()).isEqualTo(confined);
+            assertThat(torrent.attributes().getFirst().originalPath()).contains(String.join("/", path));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"System R1/beta2,System R1/beta2", "/etc/passwd,etc/passwd", "..,_"})
+    void the_name_is_confined_too(String written, String expected) {
+        Map<String, byte[]> info = info();
+        info.put("name", Bencode.text(written));
+
+        assertThat(torrent(info).name()).isEqualTo(expected);
+        assertThat(torrent(info).originalName().orElse(expected)).isEqualTo(written);
     }
 
     @Test
-    void two_files_have_two_names_and_none_is_a_folder_as_well() {
-        assertThatThrownBy(() -> torrent(folder(file(10_000, "a"), file(10_000, "a"))))
-                .hasMessageContaining("twice");
-        assertThatThrownBy(() -> torrent(folder(file(10_000, "a"), file(10_000, "a", "b"))))
-                .hasMessageContaining("as a file and as a folder");
+    void colliding_paths_are_kept_for_web_seeds() {
+        assertThat(torrent(folder(file(10_000, "a"), file(5_000, "a"), file(5_000, "a", "b")))
+                        .files())
+                .extracting(Metainfo.File::path)
+                .containsExactly("a", "a", "a/b");
+    }
+
+    @Test
+    void links_need_no_length_and_an_empty_last_element_means_a_folder() {
+        byte[] link = "d4:attr1:l4:pathl6:lateste12:symlink pathl3:lib2:v2ee".getBytes(StandardCharsets.US_ASCII);
+        List<Metainfo.Attributes> all = torrent(folder(file(20_000, "lib", "v2"), link, file(0, "empty", "")))
+                .attributes();
+
+        assertThat(all).extracting(one -> one.link().orElse("")).containsExactly("", "lib/v2", "");
+        assertThat(all).extracting(Metainfo.Attributes::folder).containsExactly(false, false, true);
+    }
+
+    @Test
+    void names_are_decoded_in_the_declared_encoding_and_trailing_bytes_are_ignored() {
+        Map<String, byte[]> info = info();
+        info.put("name", Bencode.bytes(Bytes.fromHex("b5dad2bbcad7")));
+        byte[] file = Bencode.table(Map.of("info", Bencode.table(info), "encoding", Bencode.text("GBK")));
+
+        assertThat(Metainfo.read(concat(file, new byte[] {' ', 0})).name()).isEqualTo("\u7b2c\u4e00\u9996");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "magnet:?dn=x&amp;xt=urn:btih:HASH&amp;tr=udp%3A%2F%2Fx%3A1",
+                "magnet:?xt=urn:btih:HASH&#38;dn=x&amp;amp;tr=udp://x:1",
+                "magnet:?xt=urn:btih:HASH\\u0026dn=x\\u0026tr=udp://x:1",
+                " <magnet:?xt=urn:btih:HASH&dn=x\n  &tr=udp://x:1>.",
+                "MAGNET:?XT=URN:BTIH:HASH&DN=x&TR=UDP://x:1"
+            })
+    void a_magnet_link_is_read_as_it_is_pasted(String pasted) {
+        String hash = "AB".repeat(20);
+
+        assertThat(Magnet.parse(pasted.replace("HASH", hash)))
+                .isEqualTo(new Magnet(Bytes.fromHex(hash), "x", List.of("udp://x:1"), List.of()));
     }
 
     @ParameterizedTest

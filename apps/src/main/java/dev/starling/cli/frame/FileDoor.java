@@ -5,6 +5,7 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Files and folders of the user, for those who give and take them. */
@@ -75,5 +76,8 @@ public interface FileDoor {
         Place beside();
 
         Store store();
+
+        /** Returns the store for a listing with symbolic links, given as the target of each link by its path. */
+        Store store(Map<String, String> links);
     }
 }

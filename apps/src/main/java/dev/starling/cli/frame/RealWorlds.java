@@ -164,6 +164,11 @@ public final class RealWorlds implements Worlds {
         public FileDoor.Place beside() {
             return new RealPlace(store.beside());
         }
+
+        @Override
+        public Store store(Map<String, String> links) {
+            return store.withLinks(links);
+        }
     }
 
     @Override

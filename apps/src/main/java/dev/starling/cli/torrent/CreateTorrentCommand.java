@@ -7,12 +7,14 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.Problems;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -102,7 +104,7 @@ public final class CreateTorrentCommand extends CliCommand {
                 console.note("a torrent has files alone; empty folders left out: " + empty);
             }
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
-            Files.write(file, made.encode(), StandardOpenOption.CREATE_NEW);
+            writeNew(file, made.encode());
             console.result(
                     () -> SwarmLine.json("created", made)
                             .with("file", file.toString())
@@ -112,11 +114,22 @@ public final class CreateTorrentCommand extends CliCommand {
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailed(e.getFile() + " exists, and is not replaced; name another with --output");
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the torrent file: " + e.getMessage());
+            throw new CommandFailed("cannot write the torrent file: " + Problems.text(e));
         } catch (PeerException | IllegalArgumentException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } finally {
             progress.clear();
+        }
+    }
+
+    /** Removes the file if it cannot be written completely, so that the command can be repeated. */
+    private static void writeNew(Path file, byte[] content) throws IOException {
+        OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        try (out) {
+            out.write(content);
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw e;
         }
     }
 

@@ -20,8 +20,10 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +37,8 @@ import picocli.CommandLine.Parameters;
             "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"sent\",\"wasted\"}."
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\"},"
+                    + " where kept counts the pieces and keptBytes the bytes that were already there."
         },
         footer = {
             "  starling torrent get debian.iso.torrent",
@@ -76,15 +79,22 @@ public final class GetTorrentCommand extends CliCommand {
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             TorrentClient client = session.client();
             AtomicReference<@Nullable Path> there = new AtomicReference<>();
+            AtomicReference<Store.@Nullable Part> opened = new AtomicReference<>();
+            Function<Metainfo, Store.Part> opens = known -> {
+                Store.Part part = place(known, destination, there);
+                opened.set(part);
+                return part;
+            };
             Torrent fetched = switch (wanted) {
-                case TorrentFile.Whole(Metainfo whole) -> client.add(whole, known -> place(known, destination, there));
-                case TorrentFile.Link link -> client.add(link.magnet(), known -> place(known, destination, there));
+                case TorrentFile.Whole(Metainfo whole) -> client.add(whole, opens);
+                case TorrentFile.Link link -> client.add(link.magnet(), opens);
             };
             fetched.found(options.peers(this), true);
             try (TransferLine _ = TransferLine.begin(shell(), console.json(), () -> SwarmLine.progress(fetched));
                     SwarmNotes _ = SwarmNotes.begin(shell(), console, client, fetched)) {
                 Metainfo known = session.await("the torrent", fetched.described());
                 console.result(() -> SwarmLine.json("torrent", known), () -> SwarmLine.text(known));
+                TorrentListing.of(known).repairs().forEach(console::note);
                 int kept = session.await("what is there", fetched.checked());
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
@@ -95,6 +105,7 @@ public final class GetTorrentCommand extends CliCommand {
                     console.note("goes on: " + 100L * kept / known.pieces() + " % are there already");
                 }
                 String where = session.await("the torrent", fetched.complete());
+                Objects.requireNonNull(opened.get()).reportChanges(console::note);
                 received(fetched, known, kept, where, console);
             } catch (Stop.Stopped stopped) {
                 if (fetched.progress().have() > 0) {
@@ -119,6 +130,7 @@ public final class GetTorrentCommand extends CliCommand {
                         .with("path", where)
                         .with("bytes", known.bytes())
                         .with("kept", kept)
+                        .with("keptBytes", fetched.keptBytes())
                         .with("sent", end.state().sent())
                         .with("wasted", end.state().wasted()),
                 () -> "saved: " + TerminalText.inline(where));
@@ -130,11 +142,12 @@ public final class GetTorrentCommand extends CliCommand {
     /** @param there told where files are that have the name already */
     private Store.Part place(Metainfo known, Destination destination, AtomicReference<@Nullable Path> there) {
         FileDoor door = shell().worlds().files();
-        FileDoor.Place to = destination.place(door, known.name());
-        Listing listing = SwarmLine.listing(known);
+        FileDoor.Place to = destination.place(door, TorrentListing.name(known));
+        TorrentListing files = TorrentListing.of(known);
+        Listing listing = files.listing();
         if (to.exists()) {
             there.set(to.target());
-            return there(door, to.target(), listing, known.pieces());
+            return there(door, to.target(), files.withoutLinks(), known.pieces());
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.begun()) {
@@ -143,7 +156,7 @@ public final class GetTorrentCommand extends CliCommand {
                     to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", and "
                             + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
-        return to.store().part(listing, known.pieceBytes());
+        return to.store(files.links()).part(listing, known.pieceBytes());
     }
 
     private static Store.Part there(FileDoor door, Path target, Listing listing, int pieces) {

@@ -12,7 +12,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
+import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -66,12 +69,11 @@ public final class SeedTorrentCommand extends CliCommand {
                             + " --seed");
         }
         Metainfo torrent = TorrentFile.read(file);
-        Path given = files == null ? Path.of(torrent.name()) : within(files, torrent);
+        Listing listing = TorrentListing.of(torrent).withoutLinks();
+        Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             Torrent seeded = session.client()
-                    .add(
-                            torrent,
-                            known -> shell().worlds().files().there(given, SwarmLine.listing(known), known.pieces()));
+                    .add(torrent, known -> shell().worlds().files().there(given, listing, known.pieces()));
             int right = session.await("the files", seeded.checked());
             if (right < torrent.pieces()) {
                 throw new CommandFailed(torrent.pieces() - right + " of " + torrent.pieces() + " pieces of " + given
@@ -108,16 +110,30 @@ public final class SeedTorrentCommand extends CliCommand {
     }
 
     /** The folder that {@code get --output} was given has them under the torrent's name. */
-    private Path within(Path named, Metainfo torrent) {
+    private Path within(Path named, Metainfo torrent, Listing listing) {
         FileDoor door = shell().worlds().files();
-        FileDoor.Place inside = door.place(named, torrent.name());
-        if (!inside.exists()) {
+        Path inside = byName(named, torrent);
+        if (!Files.exists(inside)) {
             return named;
         }
-        try (Store.Part _ = door.there(named, SwarmLine.listing(torrent), torrent.pieces())) {
+        try (Store.Part _ = door.there(named, listing, torrent.pieces())) {
             return named;
         } catch (PeerException notThese) {
-            return inside.target();
+            return inside;
         }
+    }
+
+    /** Returns the file with the torrent's own name, as {@code create} found it, or else the one that {@code get} would save. */
+    private Path byName(Path folder, Metainfo torrent) {
+        String name = TorrentListing.name(torrent);
+        try {
+            Path own = folder.resolve(name);
+            if (name.equals(String.valueOf(own.getFileName())) && Files.exists(own)) {
+                return own;
+            }
+        } catch (InvalidPathException invalidHere) {
+            // Then only the changed name can exist.
+        }
+        return shell().worlds().files().place(folder, name).target();
     }
 }

@@ -12,26 +12,15 @@ import dev.starling.transfer.Progress;
 final class SwarmLine {
     private SwarmLine() {}
 
-    /** The files that people see. */
-    static Listing listing(Metainfo torrent) {
-        return new Listing(
-                torrent.name(),
-                torrent.folder(),
-                torrent.files().stream()
-                        .filter(file -> !file.padding())
-                        .map(file -> new Listing.Entry(file.path(), false, file.bytes(), 0, 0))
-                        .toList());
-    }
-
     static String text(Metainfo torrent) {
-        Listing listing = listing(torrent);
+        Listing listing = TorrentListing.of(torrent).listing();
         return TerminalText.inline(torrent.name())
                 + (torrent.folder() ? "/: " + listing.files() + (listing.files() == 1 ? " file, " : " files, ") : ": ")
                 + ByteSize.text((double) listing.bytes());
     }
 
     static JsonLine json(String event, Metainfo torrent) {
-        Listing listing = listing(torrent);
+        Listing listing = TorrentListing.of(torrent).listing();
         return JsonLine.event(event)
                 .with("name", torrent.name())
                 .with("bytes", listing.bytes())

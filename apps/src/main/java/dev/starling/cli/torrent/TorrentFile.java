@@ -4,11 +4,14 @@ import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.text.Texts;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What a user names: a torrent file, or a magnet link. */
@@ -17,36 +20,45 @@ sealed interface TorrentFile {
     int BYTES_MAX = 100 << 20;
 
     /** Of a torrent, as people pass it on without the rest of the link. */
-    Pattern HASH = Pattern.compile("[0-9a-fA-F]{40}");
+    Pattern HASH = Pattern.compile("(?i)(?:(?:urn:)?btih:)?([0-9a-f]{40}|[a-z2-7]{32})");
 
     record Whole(Metainfo torrent) implements TorrentFile {}
 
     record Link(Magnet magnet) implements TorrentFile {}
 
     static TorrentFile of(String given, CliCommand command) {
-        boolean hash = HASH.matcher(given).matches() && !Files.exists(Path.of(given));
-        if (hash || isLink(given)) {
+        String pasted = Texts.pasted(given);
+        Matcher hash = HASH.matcher(pasted);
+        boolean onlyHash = hash.matches() && !new File(given).exists();
+        if (onlyHash || isLink(given)) {
             try {
-                return new Link(Magnet.parse(hash ? "magnet:?xt=urn:btih:" + given : given));
+                return new Link(Magnet.parse(onlyHash ? "magnet:?xt=urn:btih:" + hash.group(1) : given));
             } catch (IllegalArgumentException e) {
                 throw command.usage(String.valueOf(e.getMessage()));
             }
         }
-        if (given.matches("(?i)https?://.*")) {
-            throw command.usage("a torrent file on this machine, or a magnet link; fetch " + given + " first");
+        if (pasted.matches("(?i)https?://.*")) {
+            throw command.usage("a torrent file on this machine, or a magnet link; fetch " + pasted + " first");
         }
         return new Whole(read(Path.of(given)));
     }
 
     static boolean isLink(String given) {
-        return given.regionMatches(true, 0, "magnet:", 0, 7);
+        return Texts.pasted(given).regionMatches(true, 0, "magnet:", 0, 7);
     }
 
     static Metainfo read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            // The size comes first, so that a large file that is named by mistake is not read into memory.
+            long size = Files.size(file);
+            if (size > BYTES_MAX) {
+                throw tooLarge(file);
+            }
+            // A pipe has no size.
+            byte[] bytes =
+                    size > 0 && Files.isRegularFile(file) ? Files.readAllBytes(file) : in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
-                throw new CommandFailed(file + " is no torrent file: it has more than " + (BYTES_MAX >> 20) + " MiB");
+                throw tooLarge(file);
             }
             return Metainfo.read(bytes);
         } catch (NoSuchFileException e) {
@@ -56,5 +68,9 @@ sealed interface TorrentFile {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new CommandFailed(file + ": " + e.getMessage());
         }
+    }
+
+    private static CommandFailed tooLarge(Path file) {
+        return new CommandFailed(file + " is not a torrent file: it has more than " + (BYTES_MAX >> 20) + " MiB");
     }
 }

@@ -2,14 +2,19 @@ package dev.starling.cli.torrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.bittorrent.Bencode;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
+import dev.starling.identity.Hashes;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +42,39 @@ final class TorrentCommandsTest {
         assertThat(downloaded.exitCode()).as(downloaded.err()).isZero();
         assertThat(Json.object(downloaded.lines().getLast())).containsEntry("event", "received");
         assertThat(copy).hasBinaryContent(content);
+    }
+
+    @Test
+    @Tag("system")
+    void odd_names_and_links_are_saved_reported_and_found_again(@TempDir Path folder) throws Exception {
+        String files =
+                "d6:lengthi1e4:pathl0:1:aeed6:lengthi1e4:pathl1:aeed4:attr1:l4:pathl6:lateste12:symlink pathl1:aee";
+        byte[] info = Bencode.table(Map.of(
+                "name", Bencode.text("System R1/beta2"),
+                "piece length", Bencode.number(16_384),
+                "pieces", Bencode.bytes(Hashes.sha1(new byte[] {'1', '2'})),
+                "files", ("l" + files + "e").getBytes(StandardCharsets.US_ASCII)));
+        String torrent = Files.write(folder.resolve("odd.torrent"), Bencode.table(Map.of("info", info)))
+                .toString();
+        Path source = Files.createDirectory(folder.resolve("source"));
+        Files.writeString(source.resolve("a"), "1");
+        Files.writeString(source.resolve("a (2)"), "2");
+
+        Running seeder = new Cli().start(onLoopback("torrent", "seed", torrent, "--files", source.toString()));
+        Map<String, Object> seeding = Json.object(seeder.firstLine());
+        String peer = "127.0.0.1:" + seeding.get("port");
+        String pasted = " " + seeding.get("infoHash") + " ";
+        Result first = Cli.run(onLoopback("torrent", "get", pasted, "--peer", peer, "--output", folder.toString()));
+        seeder.stop();
+        Result second = Cli.run(onLoopback("torrent", "get", torrent, "--output", folder.toString()));
+
+        assertThat(first.exitCode()).as(first.err()).isZero();
+        assertThat(first.err()).contains("\"System R1_beta2\"", "\"/a\" is read as \"a\"", "is saved as \"a (2)\"");
+        assertThat(folder.resolve("System R1_beta2/a (2)")).hasContent("2");
+        assertThat(folder.resolve("System R1_beta2/latest")).isSymbolicLink().hasContent("1");
+        assertThat(Json.object(second.lines().getLast()))
+                .containsEntry("kept", 1L)
+                .containsEntry("keptBytes", 2L);
     }
 
     /** Without {@code --no-dht} the commands would contact public bootstrap nodes. */

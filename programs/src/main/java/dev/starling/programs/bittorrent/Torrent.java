@@ -78,6 +78,8 @@ public final class Torrent implements AutoCloseable {
     /** Whether all was there at the beginning, which is no download that trackers would count. */
     private volatile boolean wholeBefore;
 
+    private volatile long keptBytes;
+
     private final Consumer<Torrent> completed;
     private final BlockArrays arrays = new BlockArrays(2 * TorrentDisk.BEHIND_BYTES);
     private final Swarm swarm = new Swarm();
@@ -178,12 +180,18 @@ public final class Torrent implements AutoCloseable {
                 haveBytes.addAndGet(known.bytesOf(piece));
             });
         }
+        keptBytes = there.stream().mapToLong(known::bytesOf).sum();
         wholeBefore = there.cardinality() == known.pieces();
         checked.complete(there.cardinality());
         run.giveSurely(new TorrentInput.Opened(known, there));
         if (!wholeBefore) {
             webSeeds.begin(known, nextNumber::getAndIncrement);
         }
+    }
+
+    /** Returns how many bytes of valid pieces were already there at the start; 0 until {@link #checked} completes. */
+    public long keptBytes() {
+        return keptBytes;
     }
 
     private void fail(PeerException why) {

@@ -4,6 +4,7 @@ import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.io.ByteArrayOutputStream;
@@ -40,6 +41,7 @@ public final class TorrentMaker {
      * @param pieceBytes a power of two from 16 KiB on, as other programs want it
      * @param secret whether peers are to be learned from its trackers only
      * @param progress told how many bytes have been read
+     * @throws PeerException with STORAGE if a file cannot be read or changes meanwhile
      */
     public static Metainfo make(
             Contents contents, int pieceBytes, List<List<String>> trackers, boolean secret, LongConsumer progress) {
@@ -51,6 +53,9 @@ public final class TorrentMaker {
         info.put("name", Bencode.text(listing.name()));
         info.put("piece length", Bencode.number(pieceBytes));
         info.put("pieces", Bencode.bytes(hashes(contents, pieceBytes, progress)));
+        contents.changed().ifPresent(what -> {
+            throw new PeerException(PeerException.Code.STORAGE, "a file changed while it was being read: " + what);
+        });
         if (secret) {
             info.put("private", Bencode.number(1));
         }
