@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileDoor;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.TerminalText;
@@ -18,6 +19,8 @@ import dev.starling.transfer.Offered;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Parameters;
                     + " transfer that was interrupted goes on where it ended: say the same again. Nothing that exists is replaced.",
             "",
             "With --json {\"event\":\"offer\",\"name\",\"folder\",\"bytes\",\"files\",\"from\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\"}, where kept was there from an earlier attempt; or"
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\"}, where kept counts the bytes from an earlier attempt; or"
                     + " {\"event\":\"text\",\"text\"}."
         },
         footer = {
@@ -56,7 +59,7 @@ public final class GetCommand extends CliCommand {
             paramLabel = "PATH",
             order = 1,
             description =
-                    "Where to save it, by another name or elsewhere; a folder that exists, or ends in /, takes it in.")
+                    "Where to save it, by another name or elsewhere; a folder that exists, or ends in /, takes it in. - writes a file to stdout once it is complete.")
     private @Nullable String output;
 
     @Option(
@@ -82,20 +85,56 @@ public final class GetCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         place.check(this);
+        if (toStdout() && console.json()) {
+            throw usage("--output - and --json both write to stdout; use only one of them");
+        }
         Code wanted = code();
-        Destination destination = Destination.of(shell(), output, this::usage);
+        if (!toStdout()) {
+            get(wanted, Destination.of(shell(), output, this::usage), console);
+            return ExitCode.DONE;
+        }
+        try (Spool spool = new Spool(shell())) {
+            if (get(wanted, new Destination(spool.target(), false), console) instanceof Offered.Files) {
+                spool.drain();
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private boolean toStdout() {
+        return "-".equals(output);
+    }
+
+    private Offered get(Code wanted, Destination destination, Console console) {
         try (HostSession session = HostSession.open(shell(), console, settings, place::apply);
                 Getting getting =
                         Transfers.on(session.peer()).get(wanted, options -> place.apply(options, this, console))) {
             Offered offered = session.await("the sender", getting::offered);
             switch (offered) {
-                case Offered.Text(String text) ->
-                    console.result(() -> JsonLine.event("text").with("text", text), () -> TerminalText.block(text));
+                case Offered.Text(String text) -> print(text, console);
                 case Offered.Files files -> take(session, getting, files, destination, console);
             }
-            return ExitCode.DONE;
+            return offered;
         } catch (PeerException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            boolean noServer = e.code() == PeerException.Code.UNREACHABLE;
+            throw new CommandFailed(e.getMessage()
+                    + (noServer ? "; if the sender uses another mailbox server, name it with --relay-url" : ""));
+        }
+    }
+
+    /** Escapes control characters for a terminal. A file or a pipe gets exactly the text that was sent. */
+    private void print(String text, Console console) {
+        if (console.json() || shell().outIsTerminal()) {
+            console.result(
+                    () -> JsonLine.event("text").with("text", text),
+                    () -> TerminalText.block(text.replace("\r\n", "\n").replaceFirst("\n\\z", "")));
+            return;
+        }
+        try {
+            shell().out().write(text.getBytes(StandardCharsets.UTF_8));
+            shell().out().flush();
+        } catch (IOException e) {
+            throw Output.failure(e);
         }
     }
 
@@ -132,6 +171,12 @@ public final class GetCommand extends CliCommand {
                             .with("from", files.from())
                             .end());
         }
+        if (toStdout() && files.folder()) {
+            throw postponed(
+                    getting,
+                    "the receiver expects a file, not a folder",
+                    "the sender offers a folder, which cannot be written to stdout; name a place with --output.");
+        }
         FileDoor.Place named = destination.place(shell().worlds().files(), files.name());
         boolean asks = shell().errIsTerminal() && !yes && !console.json();
         if (named.exists() && !asks) {
@@ -166,6 +211,9 @@ public final class GetCommand extends CliCommand {
             }
             throw stopped;
         }
+        if (toStdout()) {
+            return;
+        }
         Progress end = getting.progress();
         console.result(
                 () -> JsonLine.event("received")
@@ -176,8 +224,8 @@ public final class GetCommand extends CliCommand {
                 () -> "saved: " + TerminalText.inline(where));
     }
 
-    private static boolean canGoOn(Getting getting, Offered.Files files) {
-        return files.resumable() && getting.progress().done() > 0;
+    private boolean canGoOn(Getting getting, Offered.Files files) {
+        return !toStdout() && files.resumable() && getting.progress().done() > 0;
     }
 
     /** @param told what the sender learns */
@@ -186,7 +234,10 @@ public final class GetCommand extends CliCommand {
                 why + (getting.postpone(told) ? " The code still serves." : " That needs a new code."));
     }
 
-    private static String question(FileDoor.Place named, FileDoor.Place to) {
+    private String question(FileDoor.Place named, FileDoor.Place to) {
+        if (toStdout()) {
+            return "Write it to stdout?";
+        }
         if (named.exists()) {
             return TerminalText.inline(named.target().toString()) + " exists. Save as "
                     + TerminalText.inline(to.target().getFileName().toString()) + "?";

@@ -18,6 +18,8 @@ import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -44,6 +46,7 @@ import picocli.CommandLine.Parameters;
             "  starling send holiday/ --page",
             "  starling send one.jpg two.jpg notes/",
             "  starling send --text hello",
+            "  tar c holiday | starling send -",
             "  starling send talk.pdf --to 8",
             "  starling send backup.tar --relay-url ws://192.0.2.7:4000/v1 --transit-helper tcp:192.0.2.7:4001"
         })
@@ -51,11 +54,14 @@ public final class SendCommand extends CliCommand {
     private static final int TEXT_BYTES_MAX = 1 << 20;
     private static final int RECEIVERS_MAX = 1_000;
     private static final int WORDS_MAX = 16;
+    private static final String NO_SERVER =
+            "; name another mailbox server with --relay-url, or use --page to send within this network without one";
 
     @Parameters(
             arity = "0..*",
             paramLabel = "PATH",
-            description = "The file or folder. Several arrive in a folder that is called as the one they lie in.")
+            description =
+                    "The file or folder. Several arrive in a folder that is called as the one they lie in. - or a pipe is read to its end and sent as a file.")
     private List<Path> paths = new ArrayList<>();
 
     @Option(names = "--text", paramLabel = "TEXT", order = 1, description = "A text in place of a file; - reads stdin.")
@@ -114,26 +120,41 @@ public final class SendCommand extends CliCommand {
             throw usage(
                     "--code: \"" + code + "\" is none; one begins with a number and has no spaces, as 7-our-secret");
         }
-        // Looked at before anything is opened: what cannot be read is told at once.
-        FileDoor.@Nullable Given given = paths.isEmpty() ? null : read();
+        if (paths.stream().noneMatch(Spool::isPipe)) {
+            return send(paths, console);
+        }
+        if (paths.size() > 1) {
+            throw usage("a pipe cannot be sent together with other files");
+        }
+        try (Spool spool = new Spool(shell())) {
+            return send(List.of(spool.fill(paths.getFirst())), console);
+        }
+    }
+
+    private int send(List<Path> files, Console console) {
+        // Read before anything is opened, so that an unreadable input is reported at once.
+        FileDoor.@Nullable Given given = files.isEmpty() ? null : read(files);
+        String message = text == null ? "" : said();
         if (page.wanted()) {
             return page.serve(
                     this,
                     console,
                     given == null ? null : given.contents(),
-                    text == null ? "" : said(),
+                    message,
                     code == null ? newCode() : new Code(code),
                     receivers);
         }
         try (HostSession session = HostSession.open(shell(), console, settings, place::apply)) {
             Transfers transfers = Transfers.on(session.peer());
             try (Sending sending = given == null
-                    ? transfers.send(said(), options -> set(options, console))
+                    ? transfers.send(message, options -> set(options, console))
                     : transfers.send(given.contents(), options -> set(options, console))) {
                 return follow(session, sending, given, console);
             }
         } catch (PeerException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            // Only the mailbox server ends a sending in this way: an unreachable receiver may come again.
+            boolean noServer = e.code() == PeerException.Code.UNREACHABLE;
+            throw new CommandFailed(e.getMessage() + (noServer ? NO_SERVER : ""));
         }
     }
 
@@ -144,9 +165,9 @@ public final class SendCommand extends CliCommand {
         return Code.at(String.valueOf(1 + (random[0] & 7)), Arrays.copyOfRange(random, 1, random.length));
     }
 
-    private FileDoor.Given read() {
+    private FileDoor.Given read(List<Path> files) {
         try {
-            return shell().worlds().files().give(paths);
+            return shell().worlds().files().give(files);
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         }
@@ -154,14 +175,26 @@ public final class SendCommand extends CliCommand {
 
     private String said() {
         if (text == null || !text.equals("-")) {
-            return String.valueOf(text);
+            String argument = String.valueOf(text);
+            // The JVM has already replaced the bytes of an argument that it could not decode.
+            if (argument.indexOf('\uFFFD') >= 0) {
+                throw new CommandFailed(
+                        "the text is not valid UTF-8, or contains U+FFFD; pass it on stdin with --text -,"
+                                + " or send it as a file");
+            }
+            return argument;
         }
         try {
             byte[] bytes = shell().in().readNBytes(TEXT_BYTES_MAX + 1);
             if (bytes.length > TEXT_BYTES_MAX) {
                 throw new CommandFailed("a text has at most " + TEXT_BYTES_MAX + " bytes; send it as a file");
             }
-            return new String(bytes, StandardCharsets.UTF_8);
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new CommandFailed("the text on stdin is not valid UTF-8; send it as a file with  starling send -");
         } catch (IOException e) {
             throw new CommandFailed("cannot read stdin: " + e.getMessage());
         }

@@ -6,6 +6,7 @@ import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -148,7 +150,7 @@ class SendCommandsTest {
     void a_server_that_is_not_there_is_named() {
         Result result = new Cli().call("send", "--text", "x", "--relay-url", "ws://127.0.0.1:9/v1");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("ws://127.0.0.1:9/v1");
+        assertThat(result.err()).contains("ws://127.0.0.1:9/v1", "--relay-url", "--page");
     }
 
     @Test
@@ -194,5 +196,56 @@ class SendCommandsTest {
         assertThat(got.exitCode()).as(got.err()).isZero();
         assertThat((Long) Json.object(sending.end().lines().getLast()).get("uploaded"))
                 .isBetween(1L << 20, 3L << 19);
+    }
+
+    private static String[] withoutJson(String... words) {
+        return Stream.of(command(words)).filter(word -> !word.equals("--json")).toArray(String[]::new);
+    }
+
+    @Test
+    @Tag("system")
+    void a_text_reaches_a_pipe_unchanged() throws InterruptedException {
+        Running sending = new Cli().reads("one\r\n\ttwo\r\n").start(command("send", "--text", "-"));
+        assertThat(new Cli().call(withoutJson("get", code(sending))).out()).isEqualTo("one\r\n\ttwo\r\n");
+        assertThat(sending.end().exitCode()).isZero();
+    }
+
+    @Test
+    void a_text_that_is_not_utf8_is_refused() {
+        Result result = new Cli()
+                .reads(new ByteArrayInputStream(new byte[] {'G', 'r', (byte) 0xfc}))
+                .call(command("send", "--text", "-"));
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("not valid UTF-8", "as a file");
+    }
+
+    @Test
+    @Tag("system")
+    void binary_data_goes_from_stdin_to_stdout() throws InterruptedException {
+        byte[] data = {0, (byte) 0xff, '\r', '\n'};
+        Running sending = new Cli()
+                .variable("TMPDIR", folder.toString())
+                .reads(new ByteArrayInputStream(data))
+                .start(command("send", "-"));
+        Cli receiver = new Cli().variable("TMPDIR", folder.toString());
+        Result got = receiver.call(withoutJson("get", code(sending), "--output", "-"));
+        assertThat(got.exitCode()).as(got.err()).isZero();
+        assertThat(receiver.outBytes()).isEqualTo(data);
+        assertThat(sending.end().exitCode()).isZero();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("system")
+    void a_private_folder_stays_private_and_its_new_name_is_reported() throws IOException, InterruptedException {
+        Path diary = Files.createDirectory(folder.resolve(".diary"));
+        Files.writeString(diary.resolve("may.txt"), "x");
+        Files.setPosixFilePermissions(diary, PosixFilePermissions.fromString("rwx------"));
+        Running sending = new Cli().start(command("send", diary.toString()));
+        Result got = new Cli().call(command("get", code(sending), "--output", folder + "/there/"));
+        assertThat(got.err()).contains("\".diary\" is saved as \"diary\"");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("there/diary")))
+                .isEqualTo(Files.getPosixFilePermissions(diary));
+        assertThat(sending.end().exitCode()).isZero();
     }
 }

@@ -1,0 +1,96 @@
+package dev.starling.cli.send;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Output;
+import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.Shell;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A private temporary folder for data from or to a pipe. An offer states the size in advance, and pieces arrive in any order, so the data of a pipe
+ * is stored in a file first.
+ */
+final class Spool implements AutoCloseable {
+    private static final String STDIN = "stdin";
+    private static final int FILE_TYPE = 0170000;
+    private static final int FIFO = 0010000;
+
+    private final Shell shell;
+    private final Path folder;
+
+    Spool(Shell shell) {
+        this.shell = shell;
+        String named = shell.variable("TMPDIR");
+        Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir", ".") : named);
+        try {
+            folder = Files.createTempDirectory(parent, "starling-");
+        } catch (IOException e) {
+            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + Problems.text(e)
+                    + "; name another place with TMPDIR");
+        }
+    }
+
+    /** Returns whether a path is {@code -} or a pipe, such as the shell makes for {@code <(command)}. */
+    static boolean isPipe(Path path) {
+        try {
+            return path.toString().equals("-") || ((Integer) Files.getAttribute(path, "unix:mode") & FILE_TYPE) == FIFO;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+
+    /** Reads a pipe to its end, and returns the file that has its data. */
+    Path fill(Path pipe) {
+        boolean stdin = pipe.toString().equals("-");
+        boolean anonymous = stdin || pipe.startsWith("/dev") || pipe.startsWith("/proc");
+        Path file = folder.resolve(anonymous ? STDIN : String.valueOf(pipe.getFileName()));
+        try {
+            if (stdin) {
+                Files.copy(shell.in(), file);
+            } else {
+                try (InputStream in = Files.newInputStream(pipe)) {
+                    Files.copy(in, file);
+                }
+            }
+            return file;
+        } catch (IOException e) {
+            throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": " + Problems.text(e)
+                    + "; TMPDIR names the folder for this copy");
+        }
+    }
+
+    /** Returns the path for a download that {@link #drain} writes to stdout. */
+    Path target() {
+        return folder.resolve("stdout");
+    }
+
+    void drain() {
+        try {
+            Files.copy(target(), shell.out());
+            shell.out().flush();
+        } catch (IOException e) {
+            throw Output.failure(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            List<Path> files;
+            try (Stream<Path> all = Files.list(folder)) {
+                files = all.toList();
+            }
+            for (Path file : files) {
+                Files.delete(file);
+            }
+            Files.delete(folder);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + Problems.text(e));
+        }
+    }
+}
