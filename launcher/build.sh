@@ -52,7 +52,10 @@ show_progress() {
 }
 
 show_errors() {
-  grep -m 12 -E '\.java:\[|Failed to execute|Could not|cannot|No space' "$log" >&2 || tail -n 12 "$log" >&2
+  local errors
+  # Maven prints each compiler error twice.
+  errors=$(grep -E '\.java:\[|Failed to execute|Could not|cannot|No space' "$log" | awk '!seen[$0]++ && ++count <= 12')
+  printf '%s\n' "${errors:-$(tail -n 12 "$log")}" >&2
 }
 
 # A background process of a script ignores Ctrl-C, so the launcher ends Maven itself.
@@ -81,7 +84,6 @@ build() {
     trap 'abort_build 130' INT
     trap 'abort_build 143' TERM
     report 'building; this happens on first use and after the sources change'
-    rm -f "$stamp"
     : >"$log"
     run_maven >"$log" 2>&1 </dev/null &
     builder=$!

@@ -73,6 +73,8 @@ failing_build() {
   change "$tree/pom.xml"
   in_box "$tree/starling" x
   expect 'what was built before the sources broke is not run' is "$status" 1
+  in_box STARLING_NO_BUILD=1 "$tree/starling" x
+  expect 'but STARLING_NO_BUILD still runs it' is "$status" 0
   ready_box
   mkdir -p "$tree/apps/target"
   if [[ $(id -u) != 0 ]]; then

@@ -10,7 +10,7 @@ new_box() { # A sandbox with basic tools and sources, but without a JDK or Maven
   app=$tree/apps/target/starling
   mkdir -p "$box/bin" "$box/home" "$tree/core/src/main/java" "$tree/core/src/test" "$tree/apps/src/main" "$tree/docs"
   local tool file
-  for tool in bash env find readlink dirname mkdir rm mv ln cat sleep grep tail touch renice flock perl; do
+  for tool in bash env find readlink dirname mkdir rm mv ln cat sleep grep awk tail touch renice flock perl; do
     file=$(type -P "$tool") && ln -s "$file" "$box/bin/$tool"
   done
   cp -Rp "$ROOT/starling" "$ROOT/launcher" "$tree/"

@@ -64,6 +64,8 @@ from_anywhere() {
   expect 'from a folder below' out_has 'starling/lib/one.jar'
   (cd "$tree" && in_box bash starling x)
   expect 'as an argument of bash' out_has "$tree/apps/target/starling/lib/one.jar"
+  (cd "$tree" && in_box /bin/sh starling x)
+  expect 'as an argument of sh' out_has "$tree/apps/target/starling/lib/one.jar"
   (cd "$tree" && in_box CDPATH=/ ./starling x)
   expect 'with CDPATH set' is "$(head -n 1 "$WORK/out")" "home=$box/usr/lib/jvm/jdk-25"
   expect 'none of these built again' is "$(count builds)" 1
