@@ -21,6 +21,11 @@ record Addresses(boolean privateToo) {
         return privateToo ? Optional.of(IpAddress.LOOPBACK) : PeerBook.ANYBODY;
     }
 
+    /** The same as {@link #teller}, which is never empty. */
+    IpAddress source() {
+        return teller().orElseThrow();
+    }
+
     /** Where those are seen whom our addresses have to be of use to. */
     Multiaddr audience() {
         return privateToo ? HERE : ANYWHERE;

@@ -20,20 +20,22 @@ final class Asking {
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
+    private final Addresses rule;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
     private final Said said;
 
     /** @param machine on the home loop */
-    Asking(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, Said said) {
+    Asking(ProtocolHost host, Addresses rule, List<String> protocols, Consumer<KadInput> machine, Said said) {
         this.host = host;
+        this.rule = rule;
         this.protocols = protocols;
         this.machine = machine;
         this.said = said;
     }
 
     void ask(long number, KadPeer to, KadMessage question) {
-        host.connect(to.id(), to.addresses(), CONNECT_WITHIN, new ProtocolHost.Answer() {
+        host.connectUntrusted(to.id(), to.addresses(), rule.source(), CONNECT_WITHIN, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
                 ByteBuffer framed = said.message(KadStream.framed(question));

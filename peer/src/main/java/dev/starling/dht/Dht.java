@@ -9,6 +9,7 @@ import dev.starling.kad.KadWish;
 import dev.starling.kad.value.IpnsName;
 import dev.starling.kad.value.IpnsRecord;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -83,6 +84,16 @@ public final class Dht {
     /** Where a peer can be reached. */
     public Quest<KadPeer> findPeer(PeerId peer) {
         return membership.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
+    }
+
+    /**
+     * Connects to a peer that a search has returned. Its addresses come from other nodes, so this method dials only those that the
+     * network permits after DNS resolution, whereas {@link Peer#connect(List, Duration)} dials whatever it is given.
+     *
+     * @throws PeerException with UNREACHABLE and the result of each attempt, or with TIMEOUT
+     */
+    public Connection connect(KadPeer peer, Duration timeout) {
+        return membership.connect(peer, timeout);
     }
 
     /** The members closest to a key, nearest first. */

@@ -15,6 +15,7 @@ import dev.starling.kad.KadWish;
 import dev.starling.kad.Left;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -98,7 +99,7 @@ final class Membership implements HostProtocol {
         rule = new Addresses(options.withPrivateAddresses());
         machine = new KadMachine(
                 host.identity().peerId(), options.config(), options.validators(), rule::mayBeDialed, rule::isCounted);
-        asking = new Asking(host, options.protocols(), this::give, said);
+        asking = new Asking(host, rule, options.protocols(), this::give, said);
         answering = new Answering(host, options.protocols(), this::give, said);
         LinkLoop home = host.home();
         env = new LoopEnv<>(home, this::out);
@@ -185,6 +186,24 @@ final class Membership implements HostProtocol {
     void learned(KadPeer peer) {
         host.book(book -> book.learned(
                 peer.id(), peer.addresses(), rule.teller(), host.home().nowNs()));
+    }
+
+    Connection connect(KadPeer peer, Duration timeout) {
+        Pending<Connection> result = host.pending();
+        host.connectUntrusted(peer.id(), peer.addresses(), rule.source(), timeout, new ProtocolHost.Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                result.complete(connection);
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                result.fail(why);
+            }
+        });
+        // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
+        return result.await(timeout.plusSeconds(2))
+                .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer.id()));
     }
 
     boolean awaitMembers(int count, Duration timeout) {
@@ -274,9 +293,9 @@ final class Membership implements HostProtocol {
         begin(now -> new KadWish.FindPeer(wanted), news -> {
             switch (news) {
                 case KadNews.Found(KadPeer peer) ->
-                    search.found(peer.addresses().stream()
+                    search.foundUntrusted(peer.addresses().stream()
                             .map(address -> address.withPeerId(wanted))
-                            .toList());
+                            .toList(), rule.source());
                 case KadNews.Done _, KadNews.Failed _ -> done.run();
                 case KadNews.Heard _, KadNews.Provider _, KadNews.Value _ -> {}
             }

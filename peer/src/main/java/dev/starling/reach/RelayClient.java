@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -17,6 +18,7 @@ import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peerstore.PeerBook;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayCodec;
 import dev.starling.relay.RelayMessage;
@@ -281,7 +283,12 @@ public final class RelayClient implements HostProtocol, Transport {
             return () -> {};
         }
         RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
-        host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
+        if (DnsaddrMachine.isNamed(address)) {
+            // The application's names are resolved before they get here, so this one comes from the address book.
+            host().connectUntrusted(way.relayId(), way.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_WITHIN, dialing);
+        } else {
+            host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
+        }
         return dialing;
     }
 

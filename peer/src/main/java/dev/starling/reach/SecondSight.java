@@ -9,6 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -66,6 +67,7 @@ final class SecondSight implements HostProtocol {
         List<Multiaddr> to = said.message().listenAddresses().stream()
                 .filter(address ->
                         isTcp(address) && address.components().getFirst().equals(there))
+                .filter(address -> PeerBook.acceptable(address, address.endpoint().map(Endpoint::ip)))
                 .limit(1)
                 .toList();
         if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {

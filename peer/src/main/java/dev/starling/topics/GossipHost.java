@@ -364,7 +364,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
 
     /** Whoever speaks of others leads us to no place that is more private than where he is himself. */
     Optional<IpAddress> teller(HostConnection connection) {
-        return nearby ? Optional.empty() : ip(connection).or(() -> PeerBook.ANYBODY);
+        return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.ANYBODY);
     }
 
     // ---- from any thread

@@ -62,6 +62,13 @@ public final class PeerBook {
         return ToldAddress.acceptable(address, teller);
     }
 
+    /** The {@link #acceptable} addresses without DNS names, for a caller that cannot apply the rule after resolution. */
+    public static List<Multiaddr> acceptableIpAddresses(List<Multiaddr> addresses, IpAddress teller) {
+        return addresses.stream()
+                .filter(address -> address.endpoint().isPresent() && acceptable(address, Optional.of(teller)))
+                .toList();
+    }
+
     /**
      * Somebody says that a peer can be reached here. Addresses that lead elsewhere or are not acceptable are left out.
      *

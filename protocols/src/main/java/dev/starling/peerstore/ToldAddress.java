@@ -3,7 +3,6 @@ package dev.starling.peerstore;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
 import java.util.Optional;
 
 /**
@@ -20,8 +19,13 @@ final class ToldAddress {
     static boolean acceptable(Multiaddr address, Optional<IpAddress> teller) {
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isEmpty()) {
-            // A name is judged when it has been resolved.
-            return address.components().getFirst().protocol() != MultiaddrProtocol.P2P;
+            return switch (address.components().getFirst().protocol()) {
+                case P2P -> false;
+                // A zone or a path has a meaning only on the machine that names it, and a zone may precede any IP address.
+                case IP6ZONE, UNIX -> teller.isEmpty();
+                // The dialer applies this rule again to each address that a DNS name resolves to.
+                default -> true;
+            };
         }
         IpAddress ip = endpoint.get().ip().leadsTo();
         int port = endpoint.get().port();

@@ -73,7 +73,21 @@ class NamesOfHostsTest {
                 Multiaddr.parse("/dns4/silent.example/tcp/4001/p2p/" + listener.peerId()),
                 listener.addresses().getFirst());
         assertThat(dialer.connect(to, SOON).remote()).isEqualTo(listener.peerId());
-        assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(4));
+        assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(1));
+        world.close();
+    }
+
+    @Test
+    void a_name_is_dialed_while_another_name_and_an_address_stay_silent() {
+        world.names().silent("silent.example").address("peer.example", ip());
+        Duration before = world.elapsed();
+        List<Multiaddr> to = List.of(
+                Multiaddr.parse("/ip4/11.99.0.1/tcp/4001").withPeerId(listener.peerId()),
+                Multiaddr.parse("/dns4/silent.example/tcp/4001").withPeerId(listener.peerId()),
+                Multiaddr.parse("/dns4/peer.example/tcp/4001").withPeerId(listener.peerId()));
+        assertThat(dialer.connect(to, SOON).remote()).isEqualTo(listener.peerId());
+        assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofMillis(1500));
+        assertThat(dialer.status().counters()).containsEntry("names.running", 0L).containsEntry("swarm.now.connects", 0L);
         world.close();
     }
 

@@ -14,7 +14,6 @@ import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -115,12 +114,9 @@ final class NetworkSession implements AutoCloseable {
     /** Whether somebody who was found answers: what the network says may be half an hour old. */
     boolean reaches(KadPeer found) {
         Duration wait = within.compareTo(REACH_WITHIN) < 0 ? within : REACH_WITHIN;
-        List<Multiaddr> addresses = found.addresses().stream()
-                .map(address -> address.withPeerId(found.id()))
-                .toList();
         return session.await("reach", () -> {
             try {
-                return session.peer().connect(addresses, wait).isOpen();
+                return dht().connect(found, wait).isOpen();
             } catch (PeerException nobody) {
                 return false;
             }

@@ -110,10 +110,22 @@ public interface ProtocolHost {
     /**
      * A connection with a peer: the one that exists, or a new one.
      *
-     * @param known addresses beside those in the book of peers
+     * @param known addresses beside those in the book of peers; they are dialed unchecked, so use {@link #connectUntrusted} for
+     *     addresses from a remote peer
      * @param answer called once, on the home loop, never inside this call
      */
     void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer);
+
+    /**
+     * As {@link #connect}, for addresses that a remote peer has supplied. The host resolves DNS names first and then dials only the
+     * addresses that {@link PeerBook#acceptable} permits, so that a remote peer cannot direct it to local services.
+     *
+     * @param source the address of the peer that supplied them, or the value of {@link PeerBook#ANYBODY} if that is unknown
+     */
+    default void connectUntrusted(
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
+        connect(peer, PeerBook.acceptableIpAddresses(addresses, source), timeout, answer);
+    }
 
     /**
      * A direct connection beside the one by way of a relay that there is, dialed at these addresses and those in the book of peers.

@@ -12,28 +12,28 @@ import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmOutput;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions for connections and their answers: names are looked up before the swarm is asked, those given and those that
- * the book of peers has. On the home loop.
+ * Connection requests and their results. IP addresses are dialed at once, and DNS names join the race as they resolve. Every address
+ * that a remote peer has supplied passes {@link PeerBook#acceptable} after resolution. Runs on the home loop.
  */
 final class Connecting {
-    /** Names are not waited for longer where there are addresses without. */
-    private static final long NAMES_NS = 2_000_000_000L;
-
-    /** From where the other side tells us of addresses: over a relay nobody knows how near it is. */
+    /** The source of the addresses that the other side reports. A relayed peer may be anywhere, so it gets the least trust. */
     static Optional<IpAddress> teller(HostedConnection connection) {
         return connection.relayed()
                 ? PeerBook.ANYBODY
-                : connection.remoteAddress().endpoint().map(Endpoint::ip);
+                : connection.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
     }
 
     /** Who asked. */
@@ -50,116 +50,213 @@ final class Connecting {
      * A question.
      *
      * @param peer whom it must be; empty takes whoever answers
+     * @param source the remote peer that supplied {@code to}; empty if the application did
      * @param anew a connection of its own even where one exists
      */
-    record Question(Optional<PeerId> peer, List<Multiaddr> to, boolean anew, long timeoutNs, Asker asker) {}
-
-    private static final class Waiting {
-        final Question question;
-        List<String> problems = List.of();
-        Naming.@Nullable Lookup lookup;
-
-        Waiting(Question question) {
-            this.question = question;
+    record Question(
+            Optional<PeerId> peer,
+            List<Multiaddr> to,
+            Optional<IpAddress> source,
+            boolean anew,
+            long timeoutNs,
+            Asker asker) {
+        /** A request for addresses that the application has supplied. */
+        Question(Optional<PeerId> peer, List<Multiaddr> to, boolean anew, long timeoutNs, Asker asker) {
+            this(peer, to, Optional.empty(), anew, timeoutNs, asker);
         }
     }
 
     private final LinkLoop home;
     private final Naming naming;
     private final PeerBook book;
+    private final LongSupplier tokens;
     private final Consumer<SwarmInput> swarm;
     private final Predicate<PeerId> connected;
-    private final Map<Long, Waiting> waiting = new HashMap<>();
+    private final Runnable rejected;
+    private final Map<Long, Request> requests = new HashMap<>();
+    /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
+    private final Map<Long, Request> byDial = new HashMap<>();
 
-    Connecting(LinkDriver links, PeerBook book, Consumer<SwarmInput> swarm, Predicate<PeerId> connected) {
+    /**
+     * @param tokens supplies numbers that are never used twice
+     * @param rejected counts an address that a remote peer was not allowed to supply
+     */
+    Connecting(
+            LinkDriver links,
+            PeerBook book,
+            LongSupplier tokens,
+            Consumer<SwarmInput> swarm,
+            Predicate<PeerId> connected,
+            Runnable rejected) {
         home = links.home();
         naming = new Naming(links);
         this.book = book;
+        this.tokens = tokens;
         this.swarm = swarm;
         this.connected = connected;
+        this.rejected = rejected;
     }
 
     Naming naming() {
         return naming;
     }
 
-    int waiting() {
-        return waiting.size();
-    }
-
     /** @param token names the question; never used twice */
     void ask(long token, Question question) {
-        Waiting waits = new Waiting(question);
-        waiting.put(token, waits);
-        long sinceNs = home.nowNs();
-        Optional<PeerId> peer = question.peer();
-        List<Multiaddr> given = question.to().stream().filter(Naming::isNamed).toList();
-        List<Multiaddr> told = peer.map(id -> book.addresses(id, sinceNs)).orElse(List.of()).stream()
-                .filter(Naming::isNamed)
-                .toList();
-        boolean known = peer.isPresent() && !question.anew() && connected.test(peer.get());
-        if (known || (given.isEmpty() && told.isEmpty())) {
-            dial(token, waits, question.to(), question.timeoutNs());
-            return;
-        }
-        Set<Multiaddr> names = new LinkedHashSet<>(given);
-        names.addAll(told);
-        boolean others = names.size() < question.to().size() + told.size()
-                || (peer.isPresent()
-                        && told.size() < book.addresses(peer.get(), sinceNs).size());
-        long withinNs = others ? Math.min(NAMES_NS, question.timeoutNs() / 2) : question.timeoutNs();
-        waits.lookup = naming.resolve(List.copyOf(names), withinNs, answer -> {
-            long nowNs = home.nowNs();
-            waits.lookup = null;
-            waits.problems = answer.problems();
-            peer.ifPresent(id -> told.forEach(
-                    name -> book.learned(id, answer.found().getOrDefault(name, List.of()), PeerBook.ANYBODY, nowNs)));
-            List<Multiaddr> to = new ArrayList<>();
-            for (Multiaddr address : question.to()) {
-                to.addAll(Naming.isNamed(address) ? answer.found().getOrDefault(address, List.of()) : List.of(address));
-            }
-            dial(token, waits, to, Math.max(1, question.timeoutNs() - (nowNs - sinceNs)));
-        });
-    }
-
-    private void dial(long token, Waiting waits, List<Multiaddr> to, long timeoutNs) {
-        Question question = waits.question;
-        swarm.accept(new SwarmInput.Connect(
-                token, question.peer(), to.stream().distinct().toList(), question.anew(), timeoutNs));
+        Request request = new Request(token, question);
+        requests.put(token, request);
+        request.begin();
     }
 
     void giveUp(long token) {
-        Waiting waits = waiting.remove(token);
-        if (waits == null) {
-            return;
-        }
-        Naming.Lookup lookup = waits.lookup;
-        if (lookup == null) {
-            swarm.accept(new SwarmInput.GiveUp(token));
-        } else {
-            lookup.cancel();
+        Request request = requests.get(token);
+        if (request != null) {
+            request.end();
         }
     }
 
-    void reached(long token, @Nullable HostedConnection connection) {
-        Waiting waits = waiting.remove(token);
-        if (waits == null) {
+    void reached(long dial, @Nullable HostedConnection connection) {
+        Request request = answered(dial);
+        if (request == null) {
             return;
         }
+        request.end();
         if (connection == null) {
-            waits.question
+            request.question
                     .asker()
                     .failed(new PeerException(PeerException.Code.UNREACHABLE, "the connection ended at once"));
         } else {
-            waits.question.asker().reached(connection);
+            request.question.asker().reached(connection);
         }
     }
 
     void unreachable(SwarmOutput.Unreachable why) {
-        Waiting waits = waiting.remove(why.token());
-        if (waits != null) {
-            waits.question.asker().tried(why.attempts());
-            waits.question.asker().failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, waits.problems)));
+        Request request = answered(why.token());
+        if (request != null) {
+            request.failure = why;
+            why.attempts().forEach(attempt -> request.attempts.putIfAbsent(attempt.address(), attempt));
+            request.failIfExhausted();
+        }
+    }
+
+    private @Nullable Request answered(long dial) {
+        Request request = byDial.remove(dial);
+        if (request != null) {
+            request.dials.remove(dial);
+        }
+        return request;
+    }
+
+    /** One question, with its DNS lookups and its dials. */
+    private final class Request {
+        private final long token;
+        private final Question question;
+        private final long sinceNs = home.nowNs();
+        private final Set<Long> dials = new LinkedHashSet<>();
+        private final Map<Multiaddr, SwarmOutput.Unreachable.Attempt> attempts = new LinkedHashMap<>();
+        private final Set<String> problems = new LinkedHashSet<>();
+        private SwarmOutput.@Nullable Unreachable failure;
+        private Naming.@Nullable Lookup lookup;
+        private boolean resolving;
+
+        Request(long token, Question question) {
+            this.token = token;
+            this.question = question;
+        }
+
+        void begin() {
+            List<Multiaddr> known =
+                    question.peer().map(id -> book.addresses(id, sinceNs)).orElse(List.of());
+            List<Multiaddr> names = Stream.concat(question.to().stream(), known.stream())
+                    .filter(Naming::isNamed)
+                    .toList();
+            List<Multiaddr> direct = permitted(
+                    question.to().stream().filter(to -> !Naming.isNamed(to)).toList(), question.source());
+            boolean isConnected =
+                    !question.anew() && question.peer().filter(connected).isPresent();
+            resolving = !isConnected && !names.isEmpty();
+            if (!resolving || !direct.isEmpty() || !known.stream().allMatch(Naming::isNamed)) {
+                dial(direct);
+            }
+            if (resolving && isOpen()) {
+                lookup = naming.resolve(names, question.timeoutNs(), this::resolved, this::lookupEnded);
+            }
+        }
+
+        private void resolved(Multiaddr name, List<Multiaddr> found) {
+            if (question.to().contains(name)) {
+                List<Multiaddr> to = permitted(found, question.source());
+                if (!to.isEmpty()) {
+                    dial(to);
+                }
+                return;
+            }
+            // The address book does not record who supplied a name, so its names lead to public addresses only.
+            List<Multiaddr> to = permitted(found, PeerBook.ANYBODY);
+            if (book.learned(question.peer().orElseThrow(), to, PeerBook.ANYBODY, home.nowNs()) > 0) {
+                dial(List.of());
+            }
+        }
+
+        private void lookupEnded(Naming.Answer answer) {
+            resolving = false;
+            problems.addAll(answer.problems());
+            if (dials.isEmpty() && failure == null) {
+                // No name was usable. The swarm reports that, unless the peer has connected in the meantime.
+                dial(List.of());
+            } else {
+                failIfExhausted();
+            }
+        }
+
+        private List<Multiaddr> permitted(List<Multiaddr> addresses, Optional<IpAddress> source) {
+            List<Multiaddr> permitted = new ArrayList<>();
+            for (Multiaddr address : addresses) {
+                if (source.isEmpty() || PeerBook.acceptable(address, source)) {
+                    permitted.add(address);
+                } else {
+                    rejected.run();
+                    problems.add(address + ": not dialed, because a remote peer may not supply such an address");
+                }
+            }
+            return permitted;
+        }
+
+        private void dial(List<Multiaddr> to) {
+            long dial = tokens.getAsLong();
+            dials.add(dial);
+            byDial.put(dial, this);
+            long leftNs = Math.max(1, question.timeoutNs() - (home.nowNs() - sinceNs));
+            swarm.accept(new SwarmInput.Connect(
+                    dial, question.peer(), to.stream().distinct().toList(), question.anew(), leftNs));
+        }
+
+        private void failIfExhausted() {
+            SwarmOutput.Unreachable last = failure;
+            if (last == null || resolving || !dials.isEmpty()) {
+                return;
+            }
+            end();
+            SwarmOutput.Unreachable why =
+                    new SwarmOutput.Unreachable(token, last.code(), last.reason(), List.copyOf(attempts.values()));
+            question.asker().tried(why.attempts());
+            question.asker()
+                    .failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, List.copyOf(problems))));
+        }
+
+        private boolean isOpen() {
+            return requests.containsKey(token);
+        }
+
+        private void end() {
+            requests.remove(token);
+            if (lookup != null) {
+                lookup.cancel();
+            }
+            List<Long> open = List.copyOf(dials);
+            dials.clear();
+            open.forEach(byDial::remove);
+            open.forEach(dial -> swarm.accept(new SwarmInput.GiveUp(dial)));
         }
     }
 
@@ -184,6 +281,6 @@ final class Connecting {
     /** The world has closed all links: whoever still waits learns so. */
     void closed() {
         PeerException cause = new PeerException(PeerException.Code.CLOSED, "the peer is closed");
-        List.copyOf(waiting.values()).forEach(waits -> waits.question.asker().failed(cause));
+        List.copyOf(requests.values()).forEach(request -> request.question.asker().failed(cause));
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Looks up the names in addresses, several side by side. On the home loop. */
@@ -55,13 +56,20 @@ final class Naming {
      * @param answer called once, unless it is cancelled; perhaps inside this call
      */
     Lookup resolve(List<Multiaddr> named, long withinNs, Consumer<Answer> answer) {
-        Lookup lookup = new Lookup(answer);
+        return resolve(named, withinNs, (name, found) -> {}, answer);
+    }
+
+    /** As above, and also passes the addresses of each name to {@code each} as soon as they are known. */
+    Lookup resolve(
+            List<Multiaddr> named, long withinNs, BiConsumer<Multiaddr, List<Multiaddr>> each, Consumer<Answer> answer) {
+        Lookup lookup = new Lookup(each, answer);
         lookup.begin(named, withinNs);
         return lookup;
     }
 
     /** The names of one question. */
     final class Lookup {
+        private final BiConsumer<Multiaddr, List<Multiaddr>> each;
         private final Consumer<Answer> answer;
         private final Map<Multiaddr, Resolving> open = new LinkedHashMap<>();
         private final Map<Multiaddr, List<Multiaddr>> found = new LinkedHashMap<>();
@@ -69,7 +77,8 @@ final class Naming {
         private final LinkLoop.Timer timer = home.timer(this::late);
         private boolean over;
 
-        private Lookup(Consumer<Answer> answer) {
+        private Lookup(BiConsumer<Multiaddr, List<Multiaddr>> each, Consumer<Answer> answer) {
+            this.each = each;
             this.answer = answer;
         }
 
@@ -98,6 +107,7 @@ final class Naming {
             if (done.addresses().isEmpty()) {
                 problems.addAll(done.problems());
             }
+            each.accept(name, done.addresses());
             endIfAnswered();
         }
 

@@ -121,6 +121,13 @@ record ProtocolDoor(
     }
 
     @Override
+    public void connectUntrusted(
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
+        ask(new Connecting.Question(
+                Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), asker(answer)));
+    }
+
+    @Override
     public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
         ask(Optional.empty(), List.of(to), true, timeout, answer);
     }
@@ -153,18 +160,25 @@ record ProtocolDoor(
     }
 
     private void ask(Optional<PeerId> peer, List<Multiaddr> known, boolean anew, Duration timeout, Answer answer) {
-        home.execute(() ->
-                swarm.ask(new Connecting.Question(peer, known, anew, timeout.toNanos(), new Connecting.Asker() {
-                    @Override
-                    public void reached(HostedConnection connection) {
-                        guarded(() -> answer.connected(connection));
-                    }
+        ask(new Connecting.Question(peer, known, anew, timeout.toNanos(), asker(answer)));
+    }
 
-                    @Override
-                    public void failed(PeerException why) {
-                        guarded(() -> answer.failed(why));
-                    }
-                })));
+    private void ask(Connecting.Question question) {
+        home.execute(() -> swarm.ask(question));
+    }
+
+    private Connecting.Asker asker(Answer answer) {
+        return new Connecting.Asker() {
+            @Override
+            public void reached(HostedConnection connection) {
+                guarded(() -> answer.connected(connection));
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                guarded(() -> answer.failed(why));
+            }
+        };
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.starling.peer.streams;
 
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
@@ -124,14 +125,14 @@ final class Searches {
         /** The addresses that are known, and soon those that are not. */
         void begin() {
             timer.at(home.nowNs() + KNOWN_NS);
-            dial(List.of());
+            dial(List.of(), Optional.empty());
         }
 
-        private void dial(List<Multiaddr> to) {
+        private void dial(List<Multiaddr> to, Optional<IpAddress> source) {
             long dial = tokens.getAsLong();
             dials.add(dial);
             long leftNs = Math.max(1, endNs - home.nowNs());
-            connecting.ask(dial, new Connecting.Question(Optional.of(peer), to, false, leftNs, new Connecting.Asker() {
+            connecting.ask(dial, new Connecting.Question(Optional.of(peer), to, source, false, leftNs, new Connecting.Asker() {
                 @Override
                 public void reached(HostedConnection connection) {
                     dials.remove(dial);
@@ -200,9 +201,18 @@ final class Searches {
 
         @Override
         public void found(List<Multiaddr> addresses) {
+            add(addresses, Optional.empty());
+        }
+
+        @Override
+        public void foundUntrusted(List<Multiaddr> addresses, IpAddress source) {
+            add(addresses, Optional.of(source));
+        }
+
+        private void add(List<Multiaddr> addresses, Optional<IpAddress> source) {
             List<Multiaddr> fresh = addresses.stream().filter(found::add).toList();
             if (!isOver() && !fresh.isEmpty()) {
-                dial(fresh);
+                dial(fresh, source);
             }
         }
 
