@@ -3,6 +3,7 @@ package dev.starling.turn;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -12,13 +13,17 @@ import java.util.Set;
  */
 final class Peers {
     private IpAddress own;
-    /** All at which the server listens: four at most. */
+    /** The addresses of the server's sockets and of its machine. */
     private final Set<IpAddress> listening = new HashSet<>();
 
     private final BitSet lent = new BitSet();
 
-    /** @param own where others reach what is lent; {@link IpAddress#ANY} to take the first address that is told */
-    Peers(IpAddress own) {
+    /**
+     * @param own the IP address of relayed transport addresses; {@link IpAddress#ANY} for that of the first socket
+     * @param local the addresses of the machine
+     */
+    Peers(IpAddress own, Collection<IpAddress> local) {
+        listening.addAll(local);
         this.own = own;
     }
 

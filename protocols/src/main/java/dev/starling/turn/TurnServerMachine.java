@@ -12,6 +12,7 @@ import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.tables.RateTable;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -73,8 +74,17 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
      *     IpAddress#ANY}
      */
     public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own) {
+        this(users, limits, own, List.of());
+    }
+
+    /**
+     * A server that also refuses to relay to the other addresses of its machine, which it cannot learn from a wildcard socket.
+     *
+     * @param local all addresses of the machine
+     */
+    public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own, Collection<IpAddress> local) {
         gate = new Gate(users);
-        peers = new Peers(own);
+        peers = new Peers(own, local);
         desk = new Desk(limits, peers);
         asking = RateTable.perSecond(limits.requestsPerSecond(), 4L * limits.requestsPerSecond(), USERS);
         long atOnce = Math.max(limits.bytesPerSecond(), DATAGRAM_BYTES_MAX);

@@ -219,7 +219,7 @@ class TurnServerMachineTest {
     @ParameterizedTest
     @CsvSource({"10.0.0.1, 10.0.7.7, 169.254.7.7", "fd00::1, fd00::7, fe80::7"})
     void a_server_in_a_private_network_serves_that_one_and_not_its_link(String own, String near, String onLink) {
-        Peers peers = new Peers(IpAddress.parse(own));
+        Peers peers = new Peers(IpAddress.parse(own), List.of());
         assertThat(peers.mayBe(IpAddress.parse(near))).isTrue();
         assertThat(peers.mayBe(IpAddress.parse(onLink))).isFalse();
     }
@@ -289,7 +289,7 @@ class TurnServerMachineTest {
 
     @Test
     void no_private_network_is_reached_by_its_address_in_ipv6() {
-        Peers peers = new Peers(IpAddress.parse("2001:db8::1"));
+        Peers peers = new Peers(IpAddress.parse("2001:db8::1"), List.of());
         assertThat(peers.mayBe(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
         assertThat(peers.mayBe(IpAddress.parse("2002:7f00:1::1"))).isFalse();
         assertThat(peers.mayBe(IpAddress.parse("2001:db8::2"))).isTrue();

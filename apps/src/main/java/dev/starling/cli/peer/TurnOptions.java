@@ -123,7 +123,7 @@ final class TurnOptions {
             passwords.putAll(said);
         }
         TurnServerMachine machine = new TurnServerMachine(
-                new TurnUsers(REALM, passwords, shared), TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond), own);
+                new TurnUsers(REALM, passwords, shared), TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond), own, command.shell().worlds().ownAddresses());
         return new Ready(machine, new Endpoint(own, listen.port()), said);
     }
 
