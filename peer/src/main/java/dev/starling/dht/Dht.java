@@ -131,9 +131,10 @@ public final class Dht {
     }
 
     /**
-     * The first who are named. Quicker, but one member who lies can name them all.
+     * Finds a limited number of providers, which is quicker. Providers that two nodes have named come first, so a single lying node cannot
+     * displace the true ones. Two nodes that lie together can.
      *
-     * @param enough so many end the search
+     * @param enough the most providers to return
      */
     public Quest<List<KadPeer>> providers(Multihash content, int enough) {
         return providers(content.bytes(), enough);

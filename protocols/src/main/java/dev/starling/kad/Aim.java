@@ -19,6 +19,9 @@ interface Aim {
      */
     boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell);
 
+    /** The search has ended: reports the results that were held back. Called once, before {@link #outcome}. */
+    default void flush(Consumer<KadNews> tell) {}
+
     /** Whether more may be learned from each further peer around the key; otherwise it is enough to know who they are. */
     default boolean listens() {
         return true;

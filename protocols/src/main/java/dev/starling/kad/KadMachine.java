@@ -303,8 +303,12 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
                 providers.add(multihash, me(), Optional.empty(), env().nowNs());
                 yield new PlaceAim(multihash, Optional.of(KadMessage.provide(multihash, me())));
             }
-            case KadWish.FindProviders(Bytes multihash, int enough) ->
-                new ProvidersAim(checkKey(multihash, Serving.MULTIHASH_BYTES_MAX), enough, self, this::reachable);
+            case KadWish.FindProviders(Bytes multihash, int enough) -> {
+                checkKey(multihash, Serving.MULTIHASH_BYTES_MAX);
+                yield enough == KadWish.FindProviders.ALL
+                        ? new ProvidersAim(multihash, self, this::reachable)
+                        : new SomeProvidersAim(multihash, enough, self, this::reachable);
+            }
             case KadWish.Put(Bytes key, Bytes value) -> {
                 checkKey(key, KadCodec.KEY_BYTES_MAX);
                 validators.check(key, value, env().epochMs());

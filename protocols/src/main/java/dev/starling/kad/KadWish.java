@@ -14,7 +14,7 @@ public sealed interface KadWish {
     /**
      * Who has what the multihash names.
      *
-     * @param enough so many end the search, whoever names them
+     * @param enough the most providers to return; the search ends early once two nodes have named each of that many
      */
     record FindProviders(Bytes multihash, int enough) implements KadWish {
         /** No number is enough. */

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,21 +13,19 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Who has what a multihash names. */
+/** Finds all providers of a multihash by asking every node around its key. */
 final class ProvidersAim implements Aim {
     /** So many more are taken of each member where all are heard. */
     private static final int OF_ONE_MEMBER = 20;
 
     private final Bytes multihash;
-    private final int enough;
     private final PeerId self;
     private final UnaryOperator<KadPeer> reachable;
     private final Map<PeerId, KadPeer> found = new LinkedHashMap<>();
 
     /** @param reachable leaves out addresses where we may not go */
-    ProvidersAim(Bytes multihash, int enough, PeerId self, UnaryOperator<KadPeer> reachable) {
+    ProvidersAim(Bytes multihash, PeerId self, UnaryOperator<KadPeer> reachable) {
         this.multihash = multihash;
-        this.enough = enough;
         this.self = self;
         this.reachable = reachable;
     }
@@ -38,7 +37,7 @@ final class ProvidersAim implements Aim {
 
     @Override
     public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
-        int share = enough == KadWish.FindProviders.ALL ? OF_ONE_MEMBER : enough;
+        int share = OF_ONE_MEMBER;
         for (KadPeer told : answer.providers()) {
             KadPeer provider = reachable.apply(told);
             KadPeer known = found.get(provider.id());
@@ -46,27 +45,32 @@ final class ProvidersAim implements Aim {
             boolean news = known == null
                     || (!provider.addresses().isEmpty()
                             && Collections.disjoint(known.addresses(), provider.addresses()));
-            if (news && share > 0 && found.size() < enough && !provider.id().equals(self)) {
+            if (news && share > 0 && !provider.id().equals(self)) {
                 share--;
                 found.merge(provider.id(), provider, ProvidersAim::atBoth);
                 tell.accept(new KadNews.Provider(provider));
             }
         }
-        return found.size() >= enough;
+        return false;
     }
 
     @Override
     public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
+        return outcome(found.values(), asked);
+    }
+
+    static KadNews outcome(Collection<KadPeer> found, int asked) {
         return found.isEmpty()
                 ? new KadNews.Failed(
                         KadNews.Reason.NOT_FOUND, "none of the " + asked + " peers that were asked knows who has it")
-                : new KadNews.Done(List.copyOf(found.values()), asked);
+                : new KadNews.Done(List.copyOf(found), asked);
     }
 
-    private static KadPeer atBoth(KadPeer earlier, KadPeer later) {
+    static KadPeer atBoth(KadPeer earlier, KadPeer later) {
         return new KadPeer(
                 later.id(),
                 Stream.concat(later.addresses().stream(), earlier.addresses().stream())
+                        .distinct()
                         .toList());
     }
 }

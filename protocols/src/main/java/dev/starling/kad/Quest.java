@@ -62,6 +62,7 @@ final class Quest {
         if (enough) {
             leave(List.of());
         } else if (known.isEmpty()) {
+            aim.flush(this::tell);
             KadNews outcome = aim.outcome(List.of(), List.of(), 0);
             end(
                     outcome instanceof KadNews.Failed
@@ -163,6 +164,7 @@ final class Quest {
             return;
         }
         stages.clear();
+        aim.flush(this::tell);
         if (aim.isKnownBefore()) {
             end(aim.outcome(with, List.of(), asked));
         }

@@ -51,7 +51,7 @@ public final class FindCommand extends CliCommand {
             names = {"-n", "--count"},
             paramLabel = "N",
             order = 12,
-            description = "End with the first N who are said to have the content. Default: hear all.")
+            description = "Stop after N providers, preferring those that two nodes name. Default: find all.")
     private @Nullable Integer count;
 
     @Mixin

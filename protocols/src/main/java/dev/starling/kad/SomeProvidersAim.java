@@ -1,0 +1,93 @@
+package dev.starling.kad;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.kad.wire.KadMessage;
+import dev.starling.kad.wire.KadPeer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds a limited number of providers without letting one node choose them. A provider counts as soon as two nodes have named it, which
+ * is quick because a record is stored on 20. If the search ends with places left, the nodes fill them in turns.
+ */
+final class SomeProvidersAim implements Aim {
+    private final Bytes multihash;
+    private final int wanted;
+    private final PeerId self;
+    private final UnaryOperator<KadPeer> reachable;
+    private final Map<PeerId, KadPeer> found = new LinkedHashMap<>();
+    /** The providers that only one node has named so far, by that node. */
+    private final Map<PeerId, Map<PeerId, KadPeer>> unconfirmed = new LinkedHashMap<>();
+
+    /** @param reachable removes the addresses that may not be dialed */
+    SomeProvidersAim(Bytes multihash, int wanted, PeerId self, UnaryOperator<KadPeer> reachable) {
+        this.multihash = multihash;
+        this.wanted = wanted;
+        this.self = self;
+        this.reachable = reachable;
+    }
+
+    @Override
+    public KadMessage question() {
+        return KadMessage.about(KadMessage.Type.GET_PROVIDERS, multihash);
+    }
+
+    @Override
+    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
+        for (KadPeer named : answer.providers()) {
+            if (!named.is(self) && !found.containsKey(named.id())) {
+                KadPeer provider = reachable.apply(named);
+                takeFromAnotherNode(from.id(), provider.id())
+                        .ifPresentOrElse(
+                                earlier -> accept(ProvidersAim.atBoth(earlier, provider), tell),
+                                () -> unconfirmed
+                                        .computeIfAbsent(from.id(), _ -> new LinkedHashMap<>())
+                                        .put(provider.id(), provider));
+            }
+        }
+        return found.size() >= wanted;
+    }
+
+    private Optional<KadPeer> takeFromAnotherNode(PeerId node, PeerId provider) {
+        for (Map.Entry<PeerId, Map<PeerId, KadPeer>> other : unconfirmed.entrySet()) {
+            if (!other.getKey().equals(node) && other.getValue().containsKey(provider)) {
+                return Optional.ofNullable(other.getValue().remove(provider));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void accept(KadPeer provider, Consumer<KadNews> tell) {
+        if (found.size() < wanted) {
+            found.put(provider.id(), provider);
+            tell.accept(new KadNews.Provider(provider));
+        }
+    }
+
+    @Override
+    public void flush(Consumer<KadNews> tell) {
+        Deque<Iterator<KadPeer>> turns = new ArrayDeque<>();
+        unconfirmed.values().forEach(named -> turns.add(named.values().iterator()));
+        while (found.size() < wanted && !turns.isEmpty()) {
+            Iterator<KadPeer> named = turns.remove();
+            if (named.hasNext()) {
+                accept(named.next(), tell);
+                turns.add(named);
+            }
+        }
+        unconfirmed.clear();
+    }
+
+    @Override
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
+        return ProvidersAim.outcome(found.values(), asked);
+    }
+}
