@@ -38,6 +38,11 @@ final class Providers {
         held = new TreeMap<>(self::compareDistance);
     }
 
+    /** The most records that one peer may store here. */
+    int perSenderMax() {
+        return config.providersOfSender();
+    }
+
     int size() {
         return size;
     }

@@ -46,6 +46,8 @@ final class Serving {
     private final UnaryOperator<KadPeer> reachable;
     private final Predicate<IpAddress> counted;
     private final RateTable<PeerId> rates = RateTable.perSecond(ASKS_PER_SECOND, ASKS_BURST, ASKERS_MAX);
+    /** Kubo sends all its records for one node in a single run, and does not repeat those that a reset has discarded. */
+    private final RateTable<PeerId> addProviderRates;
 
     /** @param reachable leaves out addresses where nobody should be sent */
     Serving(
@@ -56,6 +58,8 @@ final class Serving {
             int closest,
             UnaryOperator<KadPeer> reachable,
             Predicate<IpAddress> counted) {
+        addProviderRates =
+                RateTable.perSecond(ASKS_PER_SECOND, Math.max(ASKS_BURST, providers.perSenderMax()), ASKERS_MAX);
         this.counted = counted;
         this.table = table;
         this.values = values;
@@ -79,7 +83,8 @@ final class Serving {
         if (question.key().isEmpty()) {
             throw new Refused("no-key");
         }
-        if (!rates.take(asked.from(), 1, nowNs)) {
+        RateTable<PeerId> budget = question.type() == KadMessage.Type.ADD_PROVIDER ? addProviderRates : rates;
+        if (!budget.take(asked.from(), 1, nowNs)) {
             throw new Refused("too-often");
         }
         return switch (question.type()) {

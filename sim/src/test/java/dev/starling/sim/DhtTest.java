@@ -13,10 +13,13 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.kad.KadNews;
+import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.kad.wire.KadStream;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,5 +250,21 @@ final class DhtTest {
         Dht.on(seed);
         Dht visitor = Dht.on(joining(), DhtOptions.open().mode(Mode.CLIENT));
         assertThat(visitor.awaitMembers(1, Duration.ofSeconds(8))).isTrue();
+    }
+
+    @Test
+    void a_server_keeps_all_provider_records_that_arrive_in_one_run() {
+        Dht server = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Peer provider = joining();
+        KadPeer self = new KadPeer(provider.peerId(), provider.addresses());
+        try (Stream stream = provider.open(seed.addresses().getFirst(), DhtOptions.PUBLIC)) {
+            for (int i = 0; i < 2000; i++) {
+                stream.write(KadStream.framed(KadMessage.provide(Bytes.utf8("block " + i), self)).array());
+            }
+            stream.closeWrite();
+            stream.readAll(1);
+        }
+        world.run(Duration.ofSeconds(11));
+        assertThat(server.status().kept()).isEqualTo(2000);
     }
 }

@@ -18,7 +18,7 @@ public final class KadCodec {
     /** The longest message that rust-libp2p reads: none of ours is longer. */
     public static final int SENT_BYTES_MAX = 16 << 10;
 
-    /** The longest answer that is read: go-libp2p sends all addresses that it knows. */
+    /** The most bytes that are kept of an answer's closer peers, and of its providers. */
     public static final int ANSWER_BYTES_MAX = 256 << 10;
 
     /** The longest value; IPNS permits as much. */

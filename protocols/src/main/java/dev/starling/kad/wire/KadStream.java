@@ -19,16 +19,15 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
     private static final long ANSWER_NS = 10 * SECOND;
     private static final long IDLE_NS = 60 * SECOND;
 
-    private record Question(KadMessage.Type type, ByteBuffer framed) {}
+    private record Question(KadMessage.Type type, ByteBuffer framed, AnswerReader answer) {}
 
     private final Optional<Question> question;
-    private final LengthPrefixed messages;
+    private final LengthPrefixed messages = new LengthPrefixed(KadCodec.SENT_BYTES_MAX);
     private boolean over;
     private long deadlineNs = Env.NEVER;
 
-    private KadStream(Optional<Question> question, int bytesMax) {
+    private KadStream(Optional<Question> question) {
         this.question = question;
-        messages = new LengthPrefixed(bytesMax);
     }
 
     /**
@@ -37,12 +36,12 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
      * @param framed the question, as {@link #framed} writes it
      */
     public static KadStream asking(KadMessage.Type type, ByteBuffer framed) {
-        return new KadStream(Optional.of(new Question(type, framed)), KadCodec.ANSWER_BYTES_MAX);
+        return new KadStream(Optional.of(new Question(type, framed, new AnswerReader())));
     }
 
     /** Waits for questions. */
     public static KadStream serving() {
-        return new KadStream(Optional.empty(), KadCodec.SENT_BYTES_MAX);
+        return new KadStream(Optional.empty());
     }
 
     /** A message as it stands on the wire. */
@@ -81,12 +80,15 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
 
     private void below(ByteBuffer data, Env<? super LayerOutput<Optional<KadMessage>>> env) {
         try {
-            for (Bytes next = over ? null : messages.read(data);
-                    next != null;
-                    next = over ? null : messages.read(data)) {
-                if (question.isPresent()) {
-                    answered(KadCodec.decode(next), env);
-                } else {
+            if (!over && question.isPresent()) {
+                KadMessage answer = question.get().answer.read(data);
+                if (answer != null) {
+                    answered(answer, env);
+                }
+            } else {
+                for (Bytes next = over ? null : messages.read(data);
+                        next != null;
+                        next = over ? null : messages.read(data)) {
                     deadlineNs = env.nowNs() + IDLE_NS;
                     env.out(new LayerOutput.Up<>(ByteBuffer.wrap(next.shared())));
                 }

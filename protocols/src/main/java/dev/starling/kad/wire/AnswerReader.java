@@ -1,0 +1,175 @@
+package dev.starling.kad.wire;
+
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one length-prefixed answer field by field as it arrives. go-libp2p lists every provider of a key in up to 4 MiB, so the reader
+ * keeps only the first peers of each kind and skips the others without storing them.
+ */
+final class AnswerReader {
+    /** The longest answer, which is go-libp2p's {@code network.MessageSizeMax}. */
+    static final int WIRE_BYTES_MAX = 4 << 20;
+
+    private static final int CLOSER_PEERS = 8;
+    private static final int PROVIDERS = 9;
+    private static final int VARINT_BITS_MAX = 70;
+
+    private enum State {
+        LENGTH,
+        TAG,
+        NUMBER,
+        SIZE,
+        BODY
+    }
+
+    /** How many more fields of one kind are kept, and how many bytes. */
+    private static final class Budget {
+        private int fields = KadCodec.PEERS_MAX;
+        private long bytes = KadCodec.ANSWER_BYTES_MAX;
+
+        boolean take(long size) {
+            if (fields == 0 || size > bytes) {
+                return false;
+            }
+            fields--;
+            bytes -= size;
+            return true;
+        }
+    }
+
+    private final ProtoWriter kept = new ProtoWriter();
+    private final Budget closerPeers = new Budget();
+    private final Budget providers = new Budget();
+    private final Budget others = new Budget();
+    private State state = State.LENGTH;
+    private long messageBytesLeft;
+    private long varint;
+    private int varintBits;
+    private int field;
+    private int bodyBytesLeft;
+    /** The current field, or null while it is skipped. */
+    private byte @Nullable [] body;
+
+    /**
+     * Consumes bytes up to the end of the answer.
+     *
+     * @return the answer, or null if it is not complete yet
+     * @throws IllegalArgumentException if the answer is malformed or too long
+     */
+    @Nullable
+    KadMessage read(ByteBuffer data) {
+        while (state == State.LENGTH || messageBytesLeft > 0) {
+            if (!data.hasRemaining()) {
+                return null;
+            }
+            if (state == State.BODY) {
+                readBody(data);
+            } else {
+                readVarint(data.get());
+            }
+        }
+        if (state != State.TAG || varintBits > 0) {
+            throw new IllegalArgumentException("the answer ends inside a field");
+        }
+        return KadCodec.decode(kept.toBytes());
+    }
+
+    private void readVarint(byte next) {
+        if (state != State.LENGTH) {
+            messageBytesLeft--;
+        } else if (next == 0 && varintBits > 0) {
+            throw new IllegalArgumentException("the length of the answer is not a minimal varint");
+        }
+        varint |= (long) (next & 0x7f) << varintBits;
+        varintBits += 7;
+        if (next < 0) {
+            if (varintBits == VARINT_BITS_MAX) {
+                throw new IllegalArgumentException("a varint has more than ten bytes");
+            }
+            return;
+        }
+        long value = varint;
+        varint = 0;
+        varintBits = 0;
+        switch (state) {
+            case LENGTH -> beginMessage(value);
+            case TAG -> beginField(value);
+            case NUMBER -> endNumber(value);
+            case SIZE -> beginBody(value, isKept(value));
+            case BODY -> throw new IllegalStateException("a body is not a varint");
+        }
+    }
+
+    private void beginMessage(long length) {
+        if (length < 0 || length > WIRE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the answer has " + Long.toUnsignedString(length) + " bytes, and the limit is " + WIRE_BYTES_MAX);
+        }
+        messageBytesLeft = length;
+        state = State.TAG;
+    }
+
+    private void beginField(long tag) {
+        long number = tag >>> 3;
+        if (number < 1 || number > ProtoReader.FIELD_MAX) {
+            throw new IllegalArgumentException("invalid field number " + number);
+        }
+        field = (int) number;
+        switch ((int) (tag & 7)) {
+            case 0 -> state = State.NUMBER;
+            case 1 -> beginBody(Long.BYTES, false);
+            case 2 -> state = State.SIZE;
+            case 5 -> beginBody(Integer.BYTES, false);
+            default -> throw new IllegalArgumentException("field " + field + " has an invalid wire type");
+        }
+    }
+
+    private void endNumber(long value) {
+        if (others.take(Long.BYTES)) {
+            kept.number(field, value);
+        }
+        state = State.TAG;
+    }
+
+    private boolean isKept(long size) {
+        return switch (field) {
+            case CLOSER_PEERS -> closerPeers.take(size);
+            case PROVIDERS -> providers.take(size);
+            default -> others.take(size);
+        };
+    }
+
+    private void beginBody(long size, boolean keep) {
+        if (size < 0 || size > messageBytesLeft) {
+            throw new IllegalArgumentException("field " + field + " is longer than the rest of the answer");
+        }
+        bodyBytesLeft = (int) size;
+        body = keep ? new byte[bodyBytesLeft] : null;
+        state = State.BODY;
+        endBodyIfComplete();
+    }
+
+    private void readBody(ByteBuffer data) {
+        int count = Math.min(bodyBytesLeft, data.remaining());
+        if (body == null) {
+            data.position(data.position() + count);
+        } else {
+            data.get(body, body.length - bodyBytesLeft, count);
+        }
+        bodyBytesLeft -= count;
+        messageBytesLeft -= count;
+        endBodyIfComplete();
+    }
+
+    private void endBodyIfComplete() {
+        if (bodyBytesLeft == 0) {
+            if (body != null) {
+                kept.bytes(field, body);
+            }
+            state = State.TAG;
+        }
+    }
+}
