@@ -51,6 +51,11 @@ public final class Addresses {
         }
     }
 
+    /** Whether an address has the form {@code HOST:PORT}, which names a UDP port as well as a TCP port. */
+    static boolean isHostAndPort(String address) {
+        return HOST_PORT.matcher(tidy(address)).matches();
+    }
+
     /** Whether something makes connections of what the address names: TCP, a list of addresses, or a protocol over UDP. */
     private static boolean ways(Multiaddr address) {
         List<Component> components = address.withoutPeerId().orElse(address).components();

@@ -52,6 +52,14 @@ public interface Connection {
      */
     Stream open(String... protocols);
 
+    /**
+     * As {@link #open(String...)}, with this timeout instead of 30 seconds. It does not become the stream's {@link Stream#timeout}. The
+     * connections of both worlds override the default implementation, which ignores the timeout.
+     */
+    default Stream open(Duration timeout, String... protocols) {
+        return open(protocols);
+    }
+
     /** What the other side says about itself; resolves once it has said so, and fails when it does not. */
     Pending<Identified> identified();
 

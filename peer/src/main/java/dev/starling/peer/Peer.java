@@ -99,6 +99,26 @@ public interface Peer extends AutoCloseable {
         return connect(List.of(address), Duration.ofSeconds(30));
     }
 
+    /** As {@link #connect(List, Duration)}, to one address. */
+    default Connection connect(Multiaddr address, Duration timeout) {
+        return connect(List.of(address), timeout);
+    }
+
+    /** As {@link #connect(List, Duration)}, to a peer that is found in the address book, at a shared relay or in the DHT. */
+    default Connection connect(PeerId peer, Duration timeout) {
+        return connect(Multiaddr.parse("/p2p/" + peer), timeout);
+    }
+
+    /**
+     * Waits until peers in other networks can connect to this peer: it holds a relay reservation, or it has a public address and no
+     * bootstrap peer that relays.
+     *
+     * @return false if the time ends first
+     */
+    default boolean awaitReachable(Duration timeout) {
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this peer does not know whether it is reachable");
+    }
+
     /** A connection of its own even where one exists. */
     Connection connectAnew(List<Multiaddr> addresses, Duration timeout);
 
@@ -109,6 +129,16 @@ public interface Peer extends AutoCloseable {
 
     /** As {@link #open(Multiaddr, String...)}, to a peer that is connected or whose addresses are known. */
     Stream open(PeerId peer, String... protocols);
+
+    /** As {@link #open(Multiaddr, String...)}; the timeout limits the connection attempt, and then the protocol negotiation. */
+    default Stream open(Multiaddr address, Duration timeout, String... protocols) {
+        return connect(address, timeout).open(timeout, protocols);
+    }
+
+    /** As {@link #open(PeerId, String...)}; the timeout limits the connection attempt, and then the protocol negotiation. */
+    default Stream open(PeerId peer, Duration timeout, String... protocols) {
+        return connect(peer, timeout).open(timeout, protocols);
+    }
 
     /** libp2p connections, oldest first. */
     List<Connection> connections();

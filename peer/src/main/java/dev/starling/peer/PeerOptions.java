@@ -28,6 +28,10 @@ public final class PeerOptions {
     private boolean listensForDatagrams;
     private final List<Endpoint> bootstrap = new ArrayList<>();
     private final List<Multiaddr> streamBootstrap = new ArrayList<>();
+    /** Bootstrap peers given as {@code HOST:PORT}, as TCP addresses. */
+    private final List<Multiaddr> seeds = new ArrayList<>();
+
+    private boolean listensByDefault = true;
     private int bootstrapBelow = 4;
     private boolean mdns;
     private boolean mdnsDials;
@@ -69,6 +73,16 @@ public final class PeerOptions {
             listen = address;
             listensForDatagrams = true;
         }
+        return this;
+    }
+
+    /**
+     * Whether a peer that has libp2p bootstrap peers and no libp2p {@link #listen} address listens on a free port. This is on unless it is
+     * turned off, because only a peer that listens can be reached through a relay and get direct connections through NATs. If all bootstrap
+     * peers are on this machine, the port is on loopback.
+     */
+    public PeerOptions listenByDefault(boolean value) {
+        listensByDefault = value;
         return this;
     }
 
@@ -185,13 +199,18 @@ public final class PeerOptions {
     }
 
     /**
-     * Adds a publicly reachable peer to begin with. {@code /ip4/…/udp/PORT} or {@code HOST:PORT} is one of the Stream Relay
-     * Protocol; {@code /ip4/…/tcp/PORT}, {@code /dns4/NAME/tcp/PORT/…} and {@code /dnsaddr/NAME}, which stands for a list,
-     * are libp2p's: they are dialed at the start, and again while there are too few connections.
+     * Adds a bootstrap peer. {@code HOST:PORT} names a seed for both stacks: the Stream Relay Protocol uses that UDP port, and libp2p
+     * dials that TCP port once the application uses libp2p. {@code /ip4/…/udp/PORT} is for the Stream Relay Protocol only. {@code
+     * /ip4/…/tcp/PORT}, {@code /dns4/NAME/tcp/PORT/…} and {@code /dnsaddr/NAME}, which stands for a list, are for libp2p only: they are
+     * dialed at the start, and again while there are too few connections.
      */
     public PeerOptions bootstrap(String address) {
         if (Addresses.isOfHost(address)) {
             streamBootstrap.add(Addresses.stream(address));
+        } else if (Addresses.isHostAndPort(address)) {
+            Multiaddr seed = Addresses.stream(address);
+            seeds.add(seed);
+            seed.endpoint().ifPresent(bootstrap::add);
         } else {
             bootstrap.add(Addresses.udp(address));
         }
@@ -290,13 +309,39 @@ public final class PeerOptions {
         return Addresses.udp(listen);
     }
 
+    /** The bootstrap peers of the Stream Relay Protocol that are given by IP address. */
     public List<Endpoint> bootstrapEndpoints() {
-        return List.copyOf(bootstrap);
+        List<Endpoint> endpoints = new ArrayList<>(bootstrap);
+        if (!withSrp) {
+            seeds.forEach(seed -> seed.endpoint().ifPresent(endpoints::remove));
+        }
+        return List.copyOf(endpoints);
     }
 
-    /** The libp2p peers to begin with. */
+    /** The bootstrap peers that are given as {@code NAME:PORT}, which both stacks have to resolve. */
+    public List<Multiaddr> bootstrapNames() {
+        return seeds.stream().filter(seed -> seed.endpoint().isEmpty()).toList();
+    }
+
+    /** The libp2p bootstrap peers. */
     public List<Multiaddr> streamBootstrap() {
-        return List.copyOf(streamBootstrap);
+        List<Multiaddr> all = new ArrayList<>(streamBootstrap);
+        all.addAll(seeds);
+        return List.copyOf(all);
+    }
+
+    /** Whether these options ask for libp2p. If they do not, the peer starts libp2p when the application first uses it. */
+    public boolean startsLibp2p() {
+        return !streamAddresses().isEmpty()
+                || !streamBootstrap.isEmpty()
+                || (!withSrp && !seeds.isEmpty())
+                || !protocols.isEmpty()
+                || mdns;
+    }
+
+    /** The addresses of {@link #listenByDefault}; empty where it does not apply. */
+    public List<Multiaddr> defaultStreamAddresses() {
+        return listensByDefault && streamAddresses().isEmpty() ? DefaultListeners.of(streamBootstrap()) : List.of();
     }
 
     public boolean mdns() {

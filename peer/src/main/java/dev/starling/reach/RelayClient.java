@@ -175,6 +175,21 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
+    /** A host with a public address waits for its reservation too, because peers that know only its id ask the relay. */
+    @Override
+    public boolean makesReachable() {
+        OpenAddresses judge = known;
+        if (!places.isEmpty() || judge == null) {
+            return places.values().stream().anyMatch(place -> !place.addresses().isEmpty());
+        }
+        boolean noRelayExpected = host().bootstrap().isEmpty()
+                || host().connections().stream().anyMatch(one -> one.identified().isDone() && !LostWays.relays(one));
+        return judge.anyOpen()
+                || (noRelayExpected
+                        && host().addressesFor(ANYWHERE).stream()
+                                .anyMatch(address -> direct(address) && !judge.isShut(address) && !judge.isOnlySeen(address)));
+    }
+
     private static boolean direct(Multiaddr address) {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT);
     }

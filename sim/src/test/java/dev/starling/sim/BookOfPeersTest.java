@@ -108,7 +108,7 @@ class BookOfPeersTest {
                 () -> plain.onPacket(message -> {}),
                 () -> plain.awaitLinks(1, SOON),
                 () -> plain.ready().await(SOON),
-                () -> world.peer(o -> o.srp(false).bootstrap("192.0.2.1:9001")))) {
+                () -> world.peer(o -> o.srp(false).bootstrap("/ip4/192.0.2.1/udp/9001")))) {
             assertThatThrownBy(call::run)
                     .isInstanceOfSatisfying(
                             PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.UNSUPPORTED))

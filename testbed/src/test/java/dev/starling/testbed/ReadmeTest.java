@@ -20,6 +20,9 @@ import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.RelayLimits;
+import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.topics.Gossip;
@@ -132,6 +135,29 @@ class ReadmeTest {
                 assertThat(stream.readAll(1024)).asString().isEqualTo("HELLO FLOCK");
             }
             assertThat(connection.ping(Duration.ofSeconds(5))).isPositive();
+        }
+        // end
+    }
+
+    @Test
+    void the_two_homes_of_the_manual_connect() {
+        // begin
+        try (SimulatedWorld world = SimulatedWorld.seeded(7)) {
+            Peer relay = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/9001")
+                    .protocol(new RelayService(RelayLimits.DEFAULT))); // or: starling seed --relay
+            String seed = relay.addresses().getFirst().toString(); // or: "HOST:9001"
+            Duration soon = Duration.ofSeconds(10);
+
+            Peer server = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(seed));
+            server.handle("/echo/1.0.0", stream -> stream.write(stream.readAll(1024)));
+            assertThat(server.awaitReachable(soon)).isTrue();
+
+            Peer client = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(seed));
+            try (Stream stream = client.open(server.peerId(), soon, "/echo/1.0.0")) {
+                stream.write("hello".getBytes(UTF_8));
+                stream.closeWrite();
+                assertThat(stream.readAll(1024)).asString().isEqualTo("hello");
+            }
         }
         // end
     }

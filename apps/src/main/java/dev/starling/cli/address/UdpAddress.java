@@ -28,6 +28,8 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
 
     private static final Pattern MULTIADDR_NAME =
             Pattern.compile("(?i)/dns[46]?/([^/]+)/udp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
+    private static final Pattern TCP_MULTIADDR =
+            Pattern.compile("(?i)(/(?:ip[46]|dns[46]?)/[^/]+)/tcp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
     /**
      * RFC 1123 §2.1, with the underscores that containers' names have and the dot that ends a whole one; with a letter
@@ -71,6 +73,16 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         return new UdpAddress(text, Addresses.udp(text), "", 0);
     }
 
+    /**
+     * As {@link #parse}, and also accepts the TCP multiaddr of a seed, because a seed uses one port number for UDP and TCP.
+     *
+     * @throws PeerException with BAD_ADDRESS
+     */
+    public static UdpAddress parseSeed(String given) {
+        Matcher tcp = TCP_MULTIADDR.matcher(Texts.pasted(given));
+        return parse(tcp.matches() ? tcp.group(1) + "/udp/" + tcp.group(2) : given);
+    }
+
     /** A name with umlauts as the domain name system has it. */
     private static String ascii(String name) {
         try {
@@ -80,10 +92,10 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         }
     }
 
-    /** Whether {@link #parse} takes it. */
+    /** Whether {@link #parseSeed} takes it. */
     public static boolean isAddress(String text) {
         try {
-            parse(text);
+            parseSeed(text);
             return true;
         } catch (PeerException e) {
             return false;

@@ -7,7 +7,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.RelayLimit;
@@ -90,21 +89,7 @@ final class MeetingOptions {
 
     /** Routers let the other side in at a port on which we listen. */
     private void apply(PeerOptions options) {
-        if (bootstrap.isEmpty()) {
-            return;
-        }
-        List<IpAddress> known = known();
-        boolean here = isHere();
-        // Who begins with peers on QUIC is seen there at a port of UDP, by which others come in as well.
-        List<String> ways = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1))
-                ? List.of("/tcp/0", "/udp/0/quic-v1")
-                : List.of("/tcp/0");
-        if (known.size() < bootstrap.size() || known.stream().anyMatch(IpAddress::v4)) {
-            ways.forEach(way -> options.listen((here ? "/ip4/127.0.0.1" : "/ip4/0.0.0.0") + way));
-        }
-        if (known.stream().anyMatch(ip -> !ip.v4())) {
-            ways.forEach(way -> options.listen((here ? "/ip6/::1" : "/ip6/::") + way));
-        }
+        options.listenByDefault(true);
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }
 }

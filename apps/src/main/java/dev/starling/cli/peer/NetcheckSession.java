@@ -112,7 +112,7 @@ final class NetcheckSession implements AutoCloseable {
     /** Where these seeds say that they answer STUN: every relay does, at ports of its own. Empty where none says it in time. */
     List<Endpoint> reflectorsOf(List<Multiaddr> seeds) {
         try (Peer peer = world.peer(options -> {
-            options.srp(false);
+            options.srp(false).listenByDefault(false);
             seeds.forEach(seed -> options.bootstrap(seed.toString()));
         })) {
             Duration until = world.elapsed().plus(ASKING_MOST);

@@ -130,7 +130,7 @@ final class NetworkOptions {
             List<UdpAddress> addresses = new ArrayList<>();
             for (String part : parts(text)) {
                 try {
-                    addresses.add(UdpAddress.parse(part));
+                    addresses.add(UdpAddress.parseSeed(part));
                 } catch (dev.starling.peer.PeerException e) {
                     throw new ParameterException(command.commandLine(), "--bootstrap: " + e.getMessage(), e);
                 }

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Stop;
 import dev.starling.cli.frame.WebFiles;
 import dev.starling.cli.frame.Worlds;
 import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -73,7 +74,7 @@ final class PeerSession implements AutoCloseable {
         Stop stop = new Stop();
         shell.worlds().signalsTo(stop);
         List<String> bootstrap = network.bootstrap.stream()
-                .map(a -> a.endpoint(shell.worlds()).toString())
+                .map(a -> Multiaddr.of(a.endpoint(shell.worlds()), "udp").toString())
                 .toList();
         Worlds.State state = network.state == null ? null : openState(network.state, shell, console);
         // Where a handler threw, there is nothing to wait for, unless others are served.

@@ -20,6 +20,7 @@ import dev.starling.peer.Publication;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.peer.streams.HostOptions;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,8 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     private final @Nullable SrpHost srp;
     /** Guards the making of the libp2p half. */
     private final Object making = new Object();
+
+    private final AtomicBoolean listening = new AtomicBoolean();
 
     private volatile @Nullable StreamHost streamHost;
     private volatile @Nullable String closedBecause;
@@ -131,6 +135,14 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
 
     /** The libp2p half, made at its first use: a peer that speaks SRP only has no more than before. */
     private StreamHost streams() {
+        StreamHost host = host();
+        if (!listening.get() && !options.streamBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
+            host.listen();
+        }
+        return host;
+    }
+
+    private StreamHost host() {
         StreamHost made = streamHost;
         if (made != null) {
             return made;
@@ -161,13 +173,32 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
      * @throws PeerException when an address cannot be bound
      */
     void listen() {
-        if (!options.streamAddresses().isEmpty()
-                || !options.streamBootstrap().isEmpty()
-                || !options.protocols().isEmpty()
-                || options.mdns()
-                || !options.portLease().isZero()) {
-            streams().listen();
+        if (options.startsLibp2p()) {
+            listening.set(true);
+            host().listen();
+        } else if (!options.portLease().isZero()) {
+            host().startWithoutListening();
         }
+        withSrp().ifPresent(present -> options.bootstrapNames().forEach(name -> introduce(present, name)));
+    }
+
+    /** The Stream Relay Protocol knows only IP addresses. */
+    private void introduce(SrpHost present, Multiaddr name) {
+        LinkDriver links = driver.links();
+        links.home().execute(() -> links.resolve(name, answer -> {
+            if (answer.addresses().isEmpty()) {
+                driver.warn("cannot resolve the bootstrap peer " + name, String.join("; ", answer.problems()));
+            } else if (closedBecause == null) {
+                answer.addresses().stream()
+                        .flatMap(address -> address.endpoint().stream())
+                        .forEach(present::introduce);
+            }
+        }));
+    }
+
+    @Override
+    public boolean awaitReachable(Duration timeout) {
+        return streams().awaitReachable(timeout);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.starling.peer.Traced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** A connection whose streams carry the trace they belong to, where the other side takes it. */
 final class TracedConnection implements Connection {
@@ -27,13 +28,22 @@ final class TracedConnection implements Connection {
 
     @Override
     public Stream open(String... protocols) {
+        return openTraced(connection::open, protocols);
+    }
+
+    @Override
+    public Stream open(Duration timeout, String... protocols) {
+        return openTraced(offered -> connection.open(timeout, offered), protocols);
+    }
+
+    private Stream openTraced(Function<String[], Stream> opener, String... protocols) {
         Traced span = Traced.begin(tracing, label, "stream " + protocols[0], Kind.CLIENT)
                 .with("remote", connection.remote().toString());
         if (!span.recording()) {
-            return connection.open(protocols);
+            return opener.apply(protocols);
         }
         try {
-            return span.in(() -> open(span, protocols));
+            return span.in(() -> negotiate(span, opener, protocols));
         } catch (RuntimeException e) {
             span.fail(String.valueOf(e.getMessage()));
             span.end();
@@ -41,10 +51,10 @@ final class TracedConnection implements Connection {
         }
     }
 
-    private Stream open(Traced span, String... protocols) {
+    private Stream negotiate(Traced span, Function<String[], Stream> opener, String... protocols) {
         Traced negotiation = Traced.begin(tracing, label, "negotiate", Kind.INTERNAL);
         Stream stream = negotiation.within(() -> {
-            Stream opened = connection.open(offer(protocols));
+            Stream opened = opener.apply(offer(protocols));
             negotiation.with("protocol", opened.protocol());
             return opened;
         });

@@ -163,6 +163,11 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
     }
 
     @Override
+    public boolean awaitReachable(Duration timeout) {
+        return peer.awaitReachable(timeout);
+    }
+
+    @Override
     public List<Connection> connections() {
         return peer.connections().stream().map(this::traced).toList();
     }

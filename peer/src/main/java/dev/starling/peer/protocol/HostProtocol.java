@@ -54,6 +54,11 @@ public interface HostProtocol {
         return Optional.empty();
     }
 
+    /** Whether this protocol knows that peers in other networks can connect to this host now. */
+    default boolean makesReachable() {
+        return false;
+    }
+
     /** A new connection is secure and kept. On the connection's loop. */
     default void opened(HostConnection connection) {}
 

@@ -164,6 +164,13 @@ final class HostProtocols {
         return said;
     }
 
+    /** Whether any protocol makes this host reachable. On the home loop. */
+    boolean makeReachable() {
+        List<Boolean> answers = new ArrayList<>();
+        each(protocol -> answers.add(protocol.makesReachable()));
+        return answers.contains(true);
+    }
+
     /** On the connection's loop. */
     void opened(HostedConnection connection) {
         each(protocol -> protocol.opened(connection));

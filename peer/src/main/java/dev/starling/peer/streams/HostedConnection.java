@@ -445,13 +445,18 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public Stream open(String... protocols) {
+        return open(host.openTimeout(), protocols);
+    }
+
+    @Override
+    public Stream open(Duration timeout, String... protocols) {
         List<String> list = List.of(protocols);
         if (list.isEmpty()) {
             throw new PeerException(PeerException.Code.PROTOCOL, "name at least one protocol, such as /echo/1.0.0");
         }
         HostedConnection direct = host.insteadOf(this);
         if (direct != null) {
-            return direct.open(protocols);
+            return direct.open(timeout, protocols);
         }
         Pending<HostedStream> pending = new Pending<>(host.waitPoint());
         loop().execute(() -> {
@@ -467,7 +472,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
             }
         });
-        return WantedStreams.await(pending, list, host.openTimeout());
+        return WantedStreams.await(pending, list, timeout);
     }
 
     @Override

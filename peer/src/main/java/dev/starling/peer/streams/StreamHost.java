@@ -50,6 +50,8 @@ public final class StreamHost implements AutoCloseable {
     /** For what protocols say to others than peers at the end. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
+    private static final long REACHABLE_POLL_NS = 50_000_000L;
+
     private static final List<String> SECURITY = List.of("noise", "tls");
 
     private final HostOptions options;
@@ -139,6 +141,7 @@ public final class StreamHost implements AutoCloseable {
         for (Multiaddr address : options.set().streamAddresses()) {
             own.add(links.listen(address, swarm::incoming));
         }
+        options.set().defaultStreamAddresses().forEach(this::listenIfPossible);
         own.bind();
         List<Multiaddr> bound = own.bound();
         links.home().execute(() -> {
@@ -149,6 +152,43 @@ public final class StreamHost implements AutoCloseable {
             LocalDiscovery begun = links.discover(options.identity().peerId(), swarm::heard);
             begun.addresses(bound);
             discovery = begun;
+        }
+    }
+
+    /** The application has not asked for this listener, so a failure, such as a missing IP family, does not stop the peer. */
+    private void listenIfPossible(Multiaddr address) {
+        try {
+            own.add(links.listen(address, swarm::incoming));
+        } catch (PeerException e) {
+            count("default-listener-failed");
+            driver.warn("other peers cannot connect at " + address, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Starts the protocols for a peer that needs them only to map ports. {@link #listen} may follow later. */
+    public void startWithoutListening() {
+        links.home().execute(own::begin);
+    }
+
+    /** Implements {@link dev.starling.peer.Peer#awaitReachable}. */
+    public boolean awaitReachable(Duration timeout) {
+        Pending<Boolean> reachable = door.pending();
+        links.home().execute(() -> pollReachable(reachable));
+        try {
+            return reachable.await(timeout).orElse(false);
+        } finally {
+            // This ends the polling.
+            reachable.complete(false);
+        }
+    }
+
+    private void pollReachable(Pending<Boolean> reachable) {
+        if (closed) {
+            reachable.fail(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+        } else if (protocols.makeReachable()) {
+            reachable.complete(true);
+        } else if (!reachable.isDone()) {
+            links.home().timer(() -> pollReachable(reachable)).at(links.home().nowNs() + REACHABLE_POLL_NS);
         }
     }
 
