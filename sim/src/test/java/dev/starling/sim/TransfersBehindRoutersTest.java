@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.Getting;
 import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.Offered;
 import dev.starling.transfer.Sending;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** As the commands do it: each peer sends or gets as soon as it is open, before it has a place at the relay. */
@@ -156,5 +160,27 @@ class TransfersBehindRoutersTest {
             allGetIt(List.of(disk));
         }
         assertThat(notes).anyMatch(note -> note.startsWith("going on from"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = NatKind.class,
+            names = {"PRC", "SYM"})
+    void a_sender_behind_a_router_is_its_own_mailbox_server(NatKind router) {
+        seed(/* limited= */ false);
+        Transfers sender = behind(router);
+        Peer home = peers.getLast();
+        Mailboxes mailboxes = Mailboxes.on(home, MailboxLimits.DEFAULT, "");
+        URI local = URI.create("ws://localhost:4000/v1");
+        world.serve(local, mailboxes);
+        TextStreams.serve(ProtocolHost.of(home), "/mailbox/1", mailboxes);
+        assertThat(home.awaitReachable(Duration.ofSeconds(10))).isTrue();
+
+        Sending sending = sender.send("hello", options -> options.server(local).relay(Optional.empty()));
+        URI remote = TextStreams.url(home.peerId(), "/mailbox/1");
+        try (Getting getting = behind(router).get(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {
+            assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
+        }
+        sending.await();
     }
 }

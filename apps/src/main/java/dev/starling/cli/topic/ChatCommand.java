@@ -88,8 +88,8 @@ public final class ChatCommand extends CliCommand {
             paramLabel = "URL",
             order = 5,
             description =
-                    "The mailbox server for /send, such as 'starling seed --mailbox', where others do not reach this machine."
-                            + " Default: this peer is its own.")
+                    "The mailbox server for /send, such as 'starling seed --mailbox'. Only 'starling get' in another network needs it."
+                            + " Default: this peer runs its own.")
     private @Nullable String server;
 
     @Mixin

@@ -12,9 +12,11 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.topic.ChatRoom.Offer;
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
 import dev.starling.transfer.Getting;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Mailboxes;
@@ -36,10 +38,11 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in a chat, as {@code starling send} gives them: the code is said in the room. Unless a mailbox server is named, whoever gives is his
- * own, so that nobody outside the room is needed.
+ * Sends and receives files in a chat as {@code starling send} does, with the code posted in the room. Unless the user names a mailbox server,
+ * the sender runs one: over libp2p for other chats, which works through NATs, and over WebSocket for {@code starling get}.
  */
 final class ChatFiles implements AutoCloseable {
+    private static final String MAILBOX_PROTOCOL = "/starling/mailbox/1.0.0";
     private static final int RECEIVERS_MAX = 1_000;
     private static final int GIVEN_MAX = 100;
     /** Nobody has to spell it. */
@@ -115,7 +118,7 @@ final class ChatFiles implements AutoCloseable {
         String what = described(listing.name(), listing.folder(), listing.bytes());
         room.say(
                 "gives " + what + ": starling get " + code + " --relay-url " + server + " --transit-helper none",
-                Optional.of(new Offer(what, code, server.toString())));
+                Optional.of(new Offer(what, code, server.toString(), settings.server.isEmpty() ? Optional.of(session.peer().peerId()) : Optional.empty())));
         console.note("others can get " + what + " as long as you are here");
         host.apart("giving", () -> {
             try {
@@ -139,7 +142,9 @@ final class ChatFiles implements AutoCloseable {
                         address.endpoint().map(at -> at.ip().isLoopback()).orElse(false));
         String at = here ? "127.0.0.1" : PageHost.EVERYWHERE;
         if (door == null) {
-            door = shell.worlds().door(Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, ""), at, 0);
+            Mailboxes mailboxes = Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, "");
+            door = shell.worlds().door(mailboxes, at, 0);
+            TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
         }
         return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + door.port() + "/v1");
     }
@@ -180,13 +185,12 @@ final class ChatFiles implements AutoCloseable {
             console.note(TerminalText.inline(offer.name()) + " is on its way already");
             return;
         }
-        Getting getting = Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options));
         Pending<Boolean> done = host.pending();
         taking.add(done);
         host.apart("getting", () -> {
             boolean saved = false;
-            try (getting) {
-                save(getting, offer, offered(getting, server));
+            try {
+                fetch(offer, server);
                 saved = true;
             } catch (PeerException | CommandFailed e) {
                 console.note(TerminalText.inline(offer.name() + " was not saved: " + e.getMessage()));
@@ -197,13 +201,38 @@ final class ChatFiles implements AutoCloseable {
         });
     }
 
-    /** Somebody elsewhere does not send us to services of this machine. */
-    private boolean isForeignLoopback(URI server) {
-        boolean here = shell.worlds()
+    private void fetch(Offer offer, URI webSocket) {
+        Optional<PeerId> sender = offer.peer().filter(peer -> !isLoopback(webSocket) && connects(peer));
+        URI server = sender.map(peer -> TextStreams.url(peer, MAILBOX_PROTOCOL)).orElse(webSocket);
+        try (Getting getting =
+                Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options))) {
+            save(getting, offer, offered(getting, server));
+        }
+    }
+
+    private boolean connects(PeerId sender) {
+        if (sender.equals(session.peer().peerId())) {
+            return false;
+        }
+        try {
+            return session.peer().connect(sender, settings.patience).isOpen();
+        } catch (PeerException unreachable) {
+            console.note("there is no connection to the sender, so its local address is tried; if that fails, the sender has left"
+                    + " or you both need the same --bootstrap of a 'starling seed --relay'");
+            return false;
+        }
+    }
+
+    private boolean isLoopback(URI server) {
+        return shell.worlds()
                 .lookUp(server.getHost())
                 .filter(ip -> ip.leadsTo().isLoopback() || ip.isAny())
                 .isPresent();
-        return here
+    }
+
+    /** Somebody elsewhere does not send us to services of this machine. */
+    private boolean isForeignLoopback(URI server) {
+        return isLoopback(server)
                 && (door == null || door.port() != server.getPort())
                 && !settings.server.equals(Optional.of(server))
                 && session.peer().connections().stream()

@@ -3,6 +3,7 @@ package dev.starling.cli.topic;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
+import dev.starling.encoding.PeerId;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +24,9 @@ final class ChatRoom {
      * Files that somebody gives.
      *
      * @param server the mailbox server where the code is known
+     * @param peer the sender, if it runs that mailbox server and also serves it over libp2p
      */
-    record Offer(String name, String code, String server) {}
+    record Offer(String name, String code, String server, Optional<PeerId> peer) {}
 
     private static final long SECONDS_MAX = 253_402_300_799L;
 
@@ -67,8 +69,16 @@ final class ChatRoom {
                         && fields.get("name") instanceof String called
                         && fields.get("code") instanceof String code
                         && fields.get("server") instanceof String server
-                ? Optional.of(new Offer(called, code, server))
+                ? Optional.of(new Offer(called, code, server, peerId(fields.get("peer"))))
                 : Optional.empty();
+    }
+
+    private static Optional<PeerId> peerId(@Nullable Object field) {
+        try {
+            return field instanceof String text ? Optional.of(PeerId.parse(text)) : Optional.empty();
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
     }
 
     /** The names of those in terminals and browsers, ours too. */
@@ -84,8 +94,12 @@ final class ChatRoom {
         fields.put("from", name);
         fields.put("text", text);
         fields.put("at", Instant.now().toEpochMilli());
-        offer.ifPresent(
-                file -> fields.put("file", Map.of("name", file.name, "code", file.code, "server", file.server)));
+        offer.ifPresent(file -> {
+            Map<String, Object> described =
+                    new LinkedHashMap<>(Map.of("name", file.name, "code", file.code, "server", file.server));
+            file.peer.ifPresent(peer -> described.put("peer", peer.toString()));
+            fields.put("file", described);
+        });
         history.add(fields);
     }
 }

@@ -114,7 +114,7 @@ class ChatCommandTest {
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
             ChatRoom room = new ChatRoom(document, "liar");
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
-            room.say("look", Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server())));
+            room.say("look", Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
             ben.until("gives photo.jpg (5 B): /get 2");
         }

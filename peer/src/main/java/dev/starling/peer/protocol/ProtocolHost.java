@@ -177,7 +177,8 @@ public interface ProtocolHost {
     Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor);
 
     /**
-     * Begins a conversation in texts with a server, as {@link dev.starling.peer.link.LinkDriver#converse}.
+     * Begins a conversation in texts with a server, as {@link dev.starling.peer.link.LinkDriver#converse}, or with a peer at
+     * a {@link TextStreams#url}.
      */
     TextLink converse(URI server, TextLink.Handler handler);
 

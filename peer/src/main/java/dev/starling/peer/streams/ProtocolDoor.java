@@ -22,6 +22,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -225,7 +226,7 @@ record ProtocolDoor(
 
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return links.converse(server, handler);
+        return TextStreams.isUrl(server) ? TextStreams.converse(this, server, handler) : links.converse(server, handler);
     }
 
     @Override

@@ -1,0 +1,205 @@
+package dev.starling.peer.protocol;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.TextServer;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries text messages over a libp2p stream instead of a WebSocket, so that a {@link TextServer} such as a mailbox server can be reached
+ * wherever its peer can. The server's URL is {@code libp2p://PEER-ID/PROTOCOL-ID}, and {@link ProtocolHost#converse} accepts it.
+ */
+public final class TextStreams {
+    private static final String SCHEME = "libp2p";
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+
+    private TextStreams() {}
+
+    /** The URL of the server that a peer runs under this protocol id. */
+    public static URI url(PeerId peer, String protocol) {
+        return URI.create(SCHEME + "://" + peer + protocol);
+    }
+
+    /** Whether the URL has the scheme of {@link #url}. */
+    public static boolean isUrl(URI server) {
+        return SCHEME.equals(server.getScheme());
+    }
+
+    /** Lets other peers use a server under this protocol id until the subscription is closed. */
+    public static Subscription serve(ProtocolHost host, String protocol, TextServer server) {
+        StreamService service = connection -> new StreamUse<>(new TextFrames(), new Served(connection.loop(), server));
+        return host.add(new HostProtocol() {
+            @Override
+            public Map<String, StreamService> serves() {
+                return Map.of(protocol, service);
+            }
+        });
+    }
+
+    /**
+     * Connects to the server at a {@link #url}.
+     *
+     * @throws PeerException with BAD_ADDRESS if the URL contains no peer id
+     */
+    public static TextLink converse(ProtocolHost host, URI server, TextLink.Handler handler) {
+        PeerId peer;
+        try {
+            peer = PeerId.parse(String.valueOf(server.getAuthority()));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, server + " does not contain a peer id", e);
+        }
+        Client client = new Client(host.home(), server.getPath(), handler);
+        host.connect(peer, List.of(), CONNECT_TIMEOUT, client);
+        return client;
+    }
+
+    /** One end of a stream. Its methods run on the connection's loop. */
+    private abstract static class End implements StreamUse.Result<Boolean> {
+        private @Nullable OpenedStream stream;
+
+        abstract void received(String text);
+
+        @Override
+        public void received(ByteBuffer message) {
+            received(StandardCharsets.UTF_8.decode(message).toString());
+        }
+
+        @Override
+        public void opened(OpenedStream opened) {
+            stream = opened;
+        }
+
+        @Override
+        public int waitingBytesMax() {
+            return 4 * TextFrames.MESSAGE_BYTES_MAX;
+        }
+
+        @Override
+        public void finished() {
+            finish();
+        }
+
+        void write(String text) {
+            if (stream != null) {
+                stream.write(TextFrames.framed(text));
+            }
+        }
+
+        void finish() {
+            OpenedStream open = stream;
+            stream = null;
+            if (open != null) {
+                open.finish();
+            }
+        }
+    }
+
+    private static final class Served extends End implements TextServer.Visitor {
+        private final LinkLoop loop;
+        private final TextServer server;
+        private TextServer.@Nullable Visit visit;
+
+        Served(LinkLoop loop, TextServer server) {
+            this.loop = loop;
+            this.server = server;
+        }
+
+        @Override
+        public void ready(Boolean value) {
+            visit = server.enter(this);
+        }
+
+        @Override
+        void received(String text) {
+            if (visit != null) {
+                visit.said(text);
+            }
+        }
+
+        @Override
+        public void ended(String code, String reason) {
+            if (visit != null) {
+                visit.left();
+            }
+        }
+
+        @Override
+        public void send(String text) {
+            loop.execute(() -> write(text));
+        }
+
+        @Override
+        public void dismiss(String reason) {
+            loop.execute(this::finish);
+        }
+    }
+
+    private static final class Client extends End implements TextLink, ProtocolHost.Answer {
+        private final String protocol;
+        private final TextLink.Handler handler;
+        /** The home loop until there is a connection, and then the connection's loop. */
+        private volatile LinkLoop loop;
+
+        private volatile boolean closed;
+
+        Client(LinkLoop home, String protocol, TextLink.Handler handler) {
+            loop = home;
+            this.protocol = protocol;
+            this.handler = handler;
+        }
+
+        @Override
+        public void connected(HostConnection connection) {
+            loop = connection.loop();
+            loop.execute(() -> connection.open(List.of(protocol), new StreamUse<>(new TextFrames(), this)));
+        }
+
+        @Override
+        public void failed(PeerException why) {
+            ended("unreachable", String.valueOf(why.getMessage()));
+        }
+
+        @Override
+        public void ready(Boolean value) {
+            if (closed) {
+                loop.execute(this::finish);
+            } else {
+                handler.opened();
+            }
+        }
+
+        @Override
+        void received(String text) {
+            if (!closed) {
+                handler.received(text);
+            }
+        }
+
+        @Override
+        public void ended(String code, String reason) {
+            if (!closed) {
+                handler.closed(reason);
+            }
+        }
+
+        @Override
+        public void send(String text) {
+            loop.execute(() -> write(text));
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            loop.execute(this::finish);
+        }
+    }
+}
