@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** The documents that a peer has open. Safe to use from any thread. */
 public final class Documents {
     /** Two who have one open tell each other what the other lacks. */
-    static final String PROTOCOL = "/starling/documents/1.0.0";
+    /** The protocol id by which peers synchronize documents. */
+    public static final String PROTOCOL = "/starling/documents/1.0.0";
 
     /** While a room is opened for a browser: how much of the store all such rooms may take. */
     static final ScopedValue<Long> GUEST_BYTES_MAX = ScopedValue.newInstance();

@@ -1,5 +1,6 @@
 package dev.starling.cli.compute;
 
+import dev.starling.cli.address.JoinAddresses;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -15,7 +16,6 @@ import dev.starling.cli.peer.HostSettings;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.Job;
@@ -32,7 +32,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -293,18 +292,13 @@ public final class ComputeCommand extends CliCommand {
 
     /** What others type, wherever they are. */
     private static String invitation(Peer peer) {
-        List<Multiaddr> all = peer.addresses();
-        Optional<Multiaddr> wide = all.stream()
-                .filter(address ->
-                        !address.endpoint().map(end -> end.ip().isLoopback()).orElse(false))
-                .findFirst();
-        return "starling volunteer --bootstrap "
-                + wide.or(() -> all.stream().findFirst())
-                        .map(Multiaddr::toString)
-                        .orElse("ADDR")
-                + (wide.isPresent()
-                        ? ""
-                        : "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others");
+        JoinAddresses join = JoinAddresses.of(peer);
+        return "starling volunteer " + join.options()
+                + switch (join.scope()) {
+                    case INTERNET -> "";
+                    case LOCAL_NETWORK -> "  # in this network only; other networks need a 'starling seed --relay'";
+                    case THIS_MACHINE -> "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others";
+                };
     }
 
     private <T> T given(@Nullable T value, String otherwise) {

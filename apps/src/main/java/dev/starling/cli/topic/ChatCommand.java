@@ -17,6 +17,8 @@ import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.peer.HostSettings;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
 import dev.starling.topics.Gossip;
 import java.io.IOException;
 import java.net.URI;
@@ -98,6 +100,9 @@ public final class ChatCommand extends CliCommand {
     @Mixin
     private final HostSettings settings = new HostSettings();
 
+    /** Whether another peer has been in the room, which may then have received lines without confirming them. */
+    private volatile boolean metOthers;
+
     public ChatCommand(Shell shell) {
         super(shell);
     }
@@ -123,7 +128,12 @@ public final class ChatCommand extends CliCommand {
                 }
                 Conversation talk = new Conversation(shell(), console, roomName, chat, files, obeys);
                 talk.print();
-                document.onChange(byOthers -> print(session, talk));
+                document.onChange(byOthers -> {
+                    if (document.peers() > 0) {
+                        metOthers = true;
+                    }
+                    print(session, talk);
+                });
                 talk.print();
                 LineEditor.open(shell(), console)
                         .ifPresentOrElse(editor -> edit(session, talk, editor), () -> read(session, talk));
@@ -168,11 +178,16 @@ public final class ChatCommand extends CliCommand {
 
     private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
         boolean there = session.await("peers", () -> document.share(company.isExpected() ? FIRST_LOOK : Duration.ZERO));
-        console.note(
-                "you are " + from + "; " + (there ? "others are there" : "nobody else is there yet, Ctrl-C ends it"));
-        if (!there) {
+        if (there || document.peers() > 0) {
+            metOthers = true;
+        }
+        String state = there
+                ? "others are there"
+                : metOthers ? "others are there; fetching the history" : "nobody else is there yet, Ctrl-C ends it";
+        console.note("you are " + from + "; " + state);
+        if (!metOthers) {
             company.tellIfAlone(session, console);
-            if (!session.peer().connections().isEmpty()) {
+            if (session.peer().connections().stream().anyMatch(ChatCommand::hasRooms)) {
                 console.note("a peer was reached, but nobody in this room: check the room's name and its secret");
             }
             console.note(Invitation.of("chat", room(), hasSecret, session.peer()));
@@ -183,6 +198,19 @@ public final class ChatCommand extends CliCommand {
                             .with("room", room())
                             .with("peers", document.peers())
                             .end());
+        }
+    }
+
+    /** Whether the other side is a chat or a similar program. A seed has no rooms, so reaching it says nothing about ours. */
+    private static boolean hasRooms(Connection connection) {
+        try {
+            return connection
+                    .identified()
+                    .await(Duration.ZERO)
+                    .filter(other -> other.message().protocols().contains(Documents.PROTOCOL))
+                    .isPresent();
+        } catch (PeerException unidentified) {
+            return false;
         }
     }
 
@@ -232,20 +260,28 @@ public final class ChatCommand extends CliCommand {
         if (!talk.isOver() && (files.isGiving() || onlyReads)) {
             session.stop().await();
         } else if (talk.said() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
-            if (!session.await(
-                    "the disk", () -> document.keep(settings.timeout().plus(DISK)))) {
-                throw new CommandFailed(
-                        (document.peers() == 0 ? "nobody else came into the room " : "nobody took it in the room ")
-                                + room() + " within "
-                                + Durations.text(settings.timeout()) + ": what was said is lost. "
-                                + (settings.state() == null
-                                        ? "With --state it is kept until somebody comes."
-                                        : "It could not be kept in " + settings.state() + "."));
-            }
-            console.note((document.peers() == 0 ? "nobody else is there" : "nobody has taken it")
-                    + "; others get it when this peer runs again with the same --state");
+            reportUnconfirmed(session, document, console);
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** No peer has confirmed the lines in time. That is a failure unless they are on disk. */
+    private void reportUnconfirmed(HostSession session, OpenDocument document, Console console) {
+        boolean mayHaveArrived = metOthers || document.peers() > 0;
+        String within = room() + " within " + Durations.text(settings.timeout());
+        if (session.await("the disk", () -> document.keep(settings.timeout().plus(DISK)))) {
+            console.note((mayHaveArrived ? "delivery is not confirmed" : "nobody else is there")
+                    + "; others get it when this peer runs again with the same --state");
+            return;
+        }
+        String problem = mayHaveArrived
+                ? "delivery is not confirmed: no peer finished synchronizing the room " + within
+                        + ". The lines may have arrived, so sending them again may repeat them; a large room needs a longer --timeout. "
+                : "nobody else came into the room " + within + ": what was said is lost. ";
+        throw new CommandFailed(problem
+                + (settings.state() == null
+                        ? "With --state it is kept until somebody comes."
+                        : "It could not be kept in " + settings.state() + "."));
     }
 
     private static Lines.@Nullable Line next(Lines lines) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.JoinAddresses;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
@@ -22,10 +23,14 @@ final class Invitation {
 
     /** With the command to be typed. Without the room's secret it would open another room of this name. */
     static String of(String command, String room, boolean secret, Peer peer) {
-        Multiaddr address = address(peer);
-        return (isHere(address) ? "a peer on this machine (for other machines say --mdns or --listen)" : "another peer")
-                + " joins by  starling " + command + " " + TerminalText.word(room)
-                + (secret ? " --secret-file FILE" : "")
-                + " --bootstrap " + address;
+        JoinAddresses join = JoinAddresses.of(peer);
+        String who = switch (join.scope()) {
+            case INTERNET -> "another peer";
+            case LOCAL_NETWORK -> "a peer in this network (other networks need a 'starling seed --relay')";
+            case THIS_MACHINE -> "a peer on this machine (for other machines say --mdns or --listen)";
+        };
+        return who + " joins by  starling " + command + " " + TerminalText.word(room)
+                + (secret ? " --secret-file FILE " : " ")
+                + join.options();
     }
 }

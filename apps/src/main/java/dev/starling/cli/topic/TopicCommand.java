@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.JoinAddresses;
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -9,6 +10,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.peer.HostSettings;
 import dev.starling.core.Bytes;
@@ -184,10 +186,8 @@ public final class TopicCommand extends CliCommand {
         boolean expected = !bootstrap.isEmpty();
         boolean there = session.await("peers", () -> topic.awaitPeers(1, expected ? FIRST_LOOK : Duration.ZERO));
         if (!expected) {
-            session.peer().addresses().stream()
-                    .findFirst()
-                    .ifPresent(address ->
-                            console.note("others join by  starling topic " + topic.name() + " --bootstrap " + address));
+            console.note("others join by  starling topic " + TerminalText.word(topic.name()) + " "
+                    + JoinAddresses.of(session.peer()).options());
         }
         joined(topic, console);
         if (!there) {

@@ -9,6 +9,7 @@ import dev.starling.cli.Json;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
+import dev.starling.peer.Peer;
 import java.io.ByteArrayInputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
@@ -186,5 +188,31 @@ class ChatCommandTest {
                 .call("chat", "attic");
         assertThat(broken.err()).contains("not said: a line is not text in UTF-8");
         assertThat(broken.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("system")
+    void the_first_person_at_a_seed_is_not_told_that_something_is_wrong() throws Exception {
+        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
+        Running ann = new Cli().start("chat", "kitchen", "--bootstrap", at, "--json");
+        ann.until("\"joined\"");
+        assertThat(ann.stop().err()).contains("nobody else is there yet").doesNotContain("check the");
+        seed.stop();
+    }
+
+    @Test
+    @Tag("system")
+    void lines_that_a_member_has_not_confirmed_are_not_called_lost() {
+        try (RealWorld world = RealWorld.open()) {
+            Peer slow = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
+            OpenDocument document = Documents.on(slow).open("kitchen", "kitchen");
+            String at = slow.addresses().getFirst().toString();
+            // While this peer is inside an edit, it stays in the room but cannot synchronize.
+            Result ben = document.with(
+                    _ -> new Cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "500ms"));
+            assertThat(ben.exitCode()).isEqualTo(1);
+            assertThat(ben.err()).contains("fetching the history", "not confirmed").doesNotContain("is lost", "check the");
+        }
     }
 }
