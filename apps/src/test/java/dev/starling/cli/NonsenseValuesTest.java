@@ -98,6 +98,8 @@ class NonsenseValuesTest {
                         row("seed --turn --turn-user ann", "--turn-user", "ann"),
                         row("seed --turn --turn-address here", "--turn-address", "here"),
                         row("seed --turn --turn-secret-file " + EMPTY, "--turn-secret-file"),
+                        row("seed --announce 0.0.0.0", "--announce", "0.0.0.0"),
+                        row("seed --announce 192.0.2.7:9001", "--announce", "192.0.2.7:9001"),
                         row("seed extra", "extra")));
     }
 

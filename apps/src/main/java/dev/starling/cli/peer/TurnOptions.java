@@ -55,7 +55,7 @@ final class TurnOptions {
             names = "--turn-address",
             paramLabel = "IP",
             order = 25,
-            description = "Where others reach what is lent, if a router maps it to this machine.")
+            description = "The public IP address of the TURN server. Default: that of --announce or --listen.")
     private @Nullable String address;
 
     TurnOptions() {}
@@ -90,10 +90,10 @@ final class TurnOptions {
         }
 
         String text(int port) {
-            return "\nlends addresses at " + url(port)
+            return "\nTURN server at " + url(port)
                     + (passwords.isEmpty()
                             ? ""
-                            : " to " + String.join("", passwords.keySet()) + ", password "
+                            : ", user " + String.join("", passwords.keySet()) + ", password "
                                     + String.join("", passwords.values()));
         }
 
@@ -107,8 +107,8 @@ final class TurnOptions {
      *
      * @param identity what a made-up password is made from, so that it stays as long as the seed's state
      */
-    Ready ready(CliCommand command, Endpoint listen, Identity identity, long bytesPerSecond) {
-        IpAddress own = own(command, listen);
+    Ready ready(CliCommand command, Endpoint listen, Optional<IpAddress> announced, Identity identity, long bytesPerSecond) {
+        IpAddress own = address == null && announced.isPresent() ? announced.get() : own(command, listen);
         Map<String, String> passwords = new LinkedHashMap<>();
         for (String user : users) {
             int colon = user.indexOf(':');

@@ -1,5 +1,6 @@
 package dev.starling.cli.peer;
 
+import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Pending;
@@ -22,8 +23,9 @@ final class TurnTrial {
      * @param relayed the address that was lent; empty where there was none
      * @param tookMs from the first request to the datagram
      * @param problem why it does not work; empty when it does
+     * @param warning why it may not work for others; empty if no reason is known
      */
-    record Result(Optional<Endpoint> relayed, long tookMs, String problem) {
+    record Result(Optional<Endpoint> relayed, long tookMs, String problem, String warning) {
         void json(JsonLine line) {
             line.within("turn", turn -> {
                 turn.with("works", problem.isEmpty());
@@ -33,13 +35,16 @@ final class TurnTrial {
                 } else {
                     turn.with("error", problem);
                 }
+                if (!warning.isEmpty()) {
+                    turn.with("warning", warning);
+                }
             });
         }
 
         String text() {
             return problem.isEmpty()
-                    ? "lends " + relayed.map(Endpoint::toString).orElse("") + ", and carried a datagram after " + tookMs
-                            + " ms"
+                    ? "allocated " + relayed.map(Endpoint::toString).orElse("") + ", and carried a datagram after " + tookMs
+                            + " ms" + (warning.isEmpty() ? "" : "; warning: " + warning)
                     : "does not work: " + problem;
         }
     }
@@ -87,7 +92,15 @@ final class TurnTrial {
             long tookMs = world.elapsed().minus(begun).toMillis();
             run.command(new Command.Leave());
             String missing = relayed.isPresent() ? "nothing came through it" : server + " does not answer";
-            return new Result(relayed, tookMs, told.orElse(missing));
+            return new Result(relayed, tookMs, told.orElse(missing), relayed.map(at -> warning(server, at)).orElse(""));
         }
+    }
+
+    /** The test datagram never leaves the server, so it also passes through an address that nobody else can reach. */
+    static String warning(Endpoint server, Endpoint relayed) {
+        return Scope.of(relayed.ip()).compareTo(Scope.of(server.ip())) > 0
+                ? "the relayed address " + relayed.ip() + " is not reachable from outside the server's network; start a seed with --announce "
+                        + server.ip()
+                : "";
     }
 }

@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.core.Endpoint;
 import dev.starling.turn.TurnUsers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,5 +92,24 @@ class TurnCommandsTest {
         Result result = seed(given).end();
         assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(result.err()).contains(why);
+    }
+
+    @Test
+    @Tag("system")
+    void a_seed_prints_the_announced_address_for_every_service() throws Exception {
+        Running seed = seed("--relay", "--turn", "--mailbox", "0", "--transit", "0", "--announce", "192.0.2.7");
+        Map<String, Object> said = Json.object(seed.firstLine());
+        for (String service : List.of("addrs", "relay", "stun", "turn", "mailbox", "transit")) {
+            assertThat(String.valueOf(said.get(service))).contains("192.0.2.7").doesNotContain("127.0.0.1");
+        }
+        assertThat(String.valueOf(said.get("relay"))).contains("/p2p/" + said.get("libp2pPeerId"));
+        seed.stop();
+    }
+
+    @Test
+    void netcheck_warns_of_a_private_relayed_address_at_a_public_server() {
+        Endpoint relayed = Endpoint.parse("10.0.5.2:45256");
+        assertThat(TurnTrial.warning(Endpoint.parse("192.0.2.7:3478"), relayed)).contains("10.0.5.2", "--announce 192.0.2.7");
+        assertThat(TurnTrial.warning(Endpoint.parse("10.0.5.2:3478"), relayed)).isEmpty();
     }
 }
