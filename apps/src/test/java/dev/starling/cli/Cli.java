@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The program within this process: what a launcher would give it, and what it answers. */
 public final class Cli {
@@ -268,13 +269,13 @@ public final class Cli {
             }
 
             @Override
-            public Answering answer(Map<String, String> variables, Supplier<String> status) {
-                return real.answer(variables, status);
+            public Answering answer(Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
+                return real.answer(variables, state, status);
             }
 
             @Override
-            public List<String> running(Map<String, String> variables) {
-                return real.running(variables);
+            public Statuses running(Map<String, String> variables, @Nullable Path state, Duration timeout) {
+                return real.running(variables, state, timeout);
             }
 
             @Override

@@ -100,6 +100,8 @@ class NonsenseValuesTest {
                         row("seed --turn --turn-secret-file " + EMPTY, "--turn-secret-file"),
                         row("seed --announce 0.0.0.0", "--announce", "0.0.0.0"),
                         row("seed --announce 192.0.2.7:9001", "--announce", "192.0.2.7:9001"),
+                        row("status --state " + EMPTY, "--state"),
+                        row("status --timeout soon", "--timeout", "soon"),
                         row("seed extra", "extra")));
     }
 

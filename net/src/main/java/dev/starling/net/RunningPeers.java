@@ -1,17 +1,21 @@
 package dev.starling.net;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +30,9 @@ import java.util.function.Supplier;
 public final class RunningPeers {
     private static final int ANSWER_BYTES_MAX = 4 << 20;
 
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final String SUFFIX = ".sock";
+
     private final Optional<Path> folder;
 
     /** @param environment without a home folder or a runtime folder, as in containers, nobody finds anybody */
@@ -36,6 +43,23 @@ public final class RunningPeers {
                 ? Optional.of(Path.of(runtime, "starling", "run"))
                 : home.isBlank() ? Optional.empty() : Optional.of(Path.of(home, ".cache", "starling", "run"));
     }
+
+    private RunningPeers(Path folder) {
+        this.folder = Optional.of(folder);
+    }
+
+    /** The peer that uses this state folder, whichever user runs it. */
+    public static RunningPeers inStateFolder(Path state) {
+        return new RunningPeers(state.resolve("run"));
+    }
+
+    /**
+     * The result of asking all peers.
+     *
+     * @param answers one line from each peer that has answered
+     * @param problems one sentence for each peer that has not
+     */
+    public record Survey(List<String> answers, List<String> problems) {}
 
     /** What ends an answer. */
     public interface Answering extends AutoCloseable {
@@ -53,7 +77,7 @@ public final class RunningPeers {
         if (folder.isEmpty()) {
             return Optional.empty();
         }
-        Path file = folder.get().resolve(ProcessHandle.current().pid() + ".sock");
+        Path file = folder.get().resolve(ProcessHandle.current().pid() + SUFFIX);
         try {
             Files.createDirectories(
                     folder.get(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -89,28 +113,69 @@ public final class RunningPeers {
         }
     }
 
-    /** What each of them says, in the order of their process numbers. Sockets of those that died are taken away. */
+    /** The answers of {@link #ask(Duration)} with a timeout of five seconds. */
     public List<String> ask() {
-        List<String> answers = new ArrayList<>();
-        for (Path socket : sockets()) {
-            try (SocketChannel peer = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-                byte[] answer = Channels.newInputStream(peer).readNBytes(ANSWER_BYTES_MAX);
-                String line = new String(answer, StandardCharsets.UTF_8).strip();
-                if (!line.isEmpty()) {
-                    answers.add(line);
-                }
-            } catch (IOException dead) {
-                delete(socket);
-            }
-        }
-        return answers;
+        return ask(DEFAULT_TIMEOUT).answers();
     }
 
-    private List<Path> sockets() {
+    /**
+     * Asks each peer, in the order of the process ids, and deletes the sockets of processes that have died.
+     *
+     * @param timeout for each peer
+     */
+    public Survey ask(Duration timeout) {
+        List<String> answers = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (Path socket : sockets(problems)) {
+            String process = "process " + String.valueOf(socket.getFileName()).replace(SUFFIX, "");
+            try {
+                read(socket, timeout)
+                        .ifPresentOrElse(answers::add, () -> problems.add(process + " does not answer"));
+            } catch (ConnectException dead) {
+                delete(socket);
+            } catch (IOException e) {
+                if (Files.exists(socket)) {
+                    problems.add(process + " does not answer: " + e.getMessage());
+                }
+            }
+        }
+        return new Survey(answers, problems);
+    }
+
+    /** Returns the peer's line, or empty if it is not complete in time. */
+    private static Optional<String> read(Path socket, Duration timeout) throws IOException {
+        long beganNs = System.nanoTime();
+        try (SocketChannel peer = SocketChannel.open(StandardProtocolFamily.UNIX);
+                Selector selector = Selector.open()) {
+            // A blocking connect would wait for ever at a stopped process whose backlog is full.
+            peer.configureBlocking(false);
+            boolean connected = peer.connect(UnixDomainSocketAddress.of(socket));
+            SelectionKey key = peer.register(selector, 0);
+            ByteBuffer answer = ByteBuffer.allocate(ANSWER_BYTES_MAX);
+            while (answer.hasRemaining()) {
+                connected = connected || peer.finishConnect();
+                if (connected && peer.read(answer) < 0) {
+                    String line = StandardCharsets.UTF_8.decode(answer.flip()).toString();
+                    return line.endsWith("\n") ? Optional.of(line.strip()) : Optional.empty();
+                }
+                long leftMs = timeout.minusNanos(System.nanoTime() - beganNs).toMillis();
+                if (leftMs <= 0) {
+                    break;
+                }
+                key.interestOps(connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT);
+                selector.select(_ -> {}, leftMs);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private List<Path> sockets(List<String> problems) {
         List<Path> found = new ArrayList<>();
         if (folder.isPresent()) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(folder.get(), "*.sock")) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(folder.get(), "*" + SUFFIX)) {
                 all.forEach(found::add);
+            } catch (AccessDeniedException e) {
+                problems.add("no permission to read " + folder.get() + "; run this as its owner or as root");
             } catch (IOException nobodyEverRan) {
                 return List.of();
             }

@@ -3,17 +3,20 @@ package dev.starling.cli.find;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The hosts that the same user runs on this machine, as {@code starling status} knows them. */
 final class RunningHosts {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
     private RunningHosts() {}
 
     /** Where the one of this peer is reached; empty where there is none. */
     static List<Multiaddr> addresses(Shell shell, PeerId peer) {
         JsonMapper json = new JsonMapper();
-        return shell.worlds().running(shell.environment()).stream()
+        return shell.worlds().running(shell.environment(), null, TIMEOUT).answers().stream()
                 .map(json::readTree)
                 .filter(host -> host.path("peerId").asString().equals(peer.toString()))
                 .flatMap(host -> host.path("addrs").valueStream())

@@ -24,12 +24,14 @@ import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sockets, the wall clock, the disk and the process's signals. */
 public final class RealWorlds implements Worlds {
@@ -102,9 +104,14 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public Answering answer(Map<String, String> environment, Supplier<String> status) {
-        Optional<RunningPeers.Answering> answering = new RunningPeers(environment).answer(status);
-        return () -> answering.ifPresent(RunningPeers.Answering::close);
+    public Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+        Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
+        Optional<RunningPeers.Answering> ofState =
+                Optional.ofNullable(state).flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
+        return () -> {
+            ofUser.ifPresent(RunningPeers.Answering::close);
+            ofState.ifPresent(RunningPeers.Answering::close);
+        };
     }
 
     @Override
@@ -167,8 +174,10 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public List<String> running(Map<String, String> environment) {
-        return new RunningPeers(environment).ask();
+    public Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
+        RunningPeers peers = state == null ? new RunningPeers(environment) : RunningPeers.inStateFolder(state);
+        RunningPeers.Survey survey = peers.ask(timeout);
+        return new Statuses(survey.answers(), survey.problems());
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
 import dev.starling.transfer.Mailboxes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,15 +80,27 @@ public interface Worlds {
         return state == null ? world.newIdentity() : state.identity();
     }
 
-    /** Lets {@code starling status} of the same user ask this process how it is, until the result is closed. */
-    default Answering answer(Map<String, String> environment, Supplier<String> status) {
+    /**
+     * Lets {@code starling status} ask this process for its status until the result is closed.
+     *
+     * @param state the state folder, through which other users with access to it can ask too; null for none
+     */
+    default Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         return () -> {};
     }
 
-    /** What all processes say that answer. */
-    default List<String> running(Map<String, String> environment) {
-        return List.of();
+    /**
+     * Asks the running hosts and seeds for their status.
+     *
+     * @param state asks only the process that uses this state folder; null asks all processes of this user
+     * @param timeout for each process
+     */
+    default Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
+        return new Statuses(List.of(), List.of());
     }
+
+    /** A JSON line from each process that has answered, and a sentence about each that has not. */
+    record Statuses(List<String> answers, List<String> problems) {}
 
     /** Files and folders of this machine. */
     default FileDoor files() {

@@ -189,7 +189,7 @@ public final class HostCommand extends CliCommand {
             dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isHere));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
-            Worlds.Answering answering = shell().worlds().answer(shell().environment(), status::text);
+            Worlds.Answering answering = shell().worlds().answer(shell().environment(), settings.state(), status::text);
             try {
                 begun(peer, console);
                 events.start(session.stop());

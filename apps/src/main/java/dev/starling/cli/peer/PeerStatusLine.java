@@ -40,6 +40,7 @@ final class PeerStatusLine {
                 .with("pid", ProcessHandle.current().pid())
                 .with("uptimeS", world.elapsed().minus(began).toSeconds())
                 .with("peerId", peer.peerId().toString())
+                .with("libp2pPeerId", peer.peerId().toString())
                 .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
                 .with("reached", reached(sure(addresses)))
                 .with("nat", Reach.nat(peer).orElse(""))

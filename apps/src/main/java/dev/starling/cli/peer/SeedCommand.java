@@ -110,7 +110,7 @@ public final class SeedCommand extends CliCommand {
             SeedLines lines =
                     new SeedLines(session.peer(), relay.wanted(), reflectors, lending, files, announced, reachable);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            Worlds.Answering answering = shell().worlds().answer(shell().environment(), status::text);
+            Worlds.Answering answering = shell().worlds().answer(shell().environment(), network.state, status::text);
             try {
                 console.result(lines::json, () -> lines.text(console.paint()));
                 if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {

@@ -8,11 +8,15 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Paint;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.Worlds;
 import dev.starling.encoding.Multiaddr;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,15 +25,30 @@ import tools.jackson.databind.json.JsonMapper;
         header = "Ask the hosts and seeds that you run on this machine how they are.",
         description = {
             "Tells of each 'starling host' and 'starling seed' of yours where others reach it, with whom it is connected, and"
-                    + " by which way.",
+                    + " by which way. Exits with 1 if none runs or one does not answer.",
             "",
-            "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"addrs\",\"reached\","
+            "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
                     + "\"streams\"}],\"counters\"}."
         },
-        footer = {"  starling status", "  starling status --json"})
+        footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
 public final class StatusCommand extends CliCommand {
     private static final int CONNECTIONS_SHOWN = 20;
+
+    @Option(
+            names = "--state",
+            paramLabel = "DIR",
+            order = 1,
+            description = "Ask the host or seed that uses this state folder, such as a service that runs as another user.")
+    private @Nullable Path state;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            order = 2,
+            converter = Durations.class,
+            description = "How long to wait for each process. Default: 5s.")
+    private Duration timeout = Duration.ofSeconds(5);
 
     public StatusCommand(Shell shell) {
         super(shell);
@@ -37,12 +56,19 @@ public final class StatusCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        List<String> answers = shell().worlds().running(shell().environment());
-        if (answers.isEmpty()) {
-            throw new CommandFailed("no host or seed of yours runs on this machine; begin one with 'starling host'");
-        }
-        for (String answer : answers) {
+        Worlds.Statuses statuses = shell().worlds().running(shell().environment(), state, timeout);
+        for (String answer : statuses.answers()) {
             console.out().lineNow(console.json() ? answer : text(new JsonMapper().readTree(answer), console.paint()));
+        }
+        if (!statuses.problems().isEmpty()) {
+            throw new CommandFailed(String.join("; ", statuses.problems()));
+        }
+        if (statuses.answers().isEmpty()) {
+            throw new CommandFailed(
+                    state == null
+                            ? "no host or seed of yours runs on this machine; start one with 'starling host', or name the state"
+                                    + " folder of a service with --state"
+                            : "no host or seed has a status socket in the state folder " + state);
         }
         return ExitCode.DONE;
     }

@@ -61,4 +61,34 @@ class StatusCommandTest {
         assertThat(cli().call("status").exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(left).doesNotExist();
     }
+
+    @Test
+    @Tag("system")
+    void a_seed_without_a_home_folder_is_found_by_its_state_folder() throws Exception {
+        String state = folder.resolve("seed").toString();
+        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--state", state, "--json");
+        Map<String, Object> listening = Json.object(seed.firstLine());
+        assertThat(Json.object(cli().call("status", "--state", state, "--json").out()))
+                .containsEntry("command", "seed")
+                .containsEntry("peerId", listening.get("libp2pPeerId"))
+                .containsEntry("libp2pPeerId", listening.get("libp2pPeerId"));
+        seed.stop();
+        assertThat(cli().call("status", "--state", state).exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
+    @Tag("system")
+    void a_process_that_hangs_is_reported_and_keeps_its_socket() throws Exception {
+        Path socket = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
+        try (ServerSocketChannel hanging = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            hanging.bind(UnixDomainSocketAddress.of(socket), 1);
+            // The later calls find the backlog full.
+            for (int i = 0; i < 4; i++) {
+                Result status = cli().call("status", "--timeout", "100ms");
+                assertThat(status.exitCode()).isEqualTo(ExitCode.FAILED);
+                assertThat(status.err()).contains("process 99999 does not answer");
+            }
+            assertThat(socket).exists();
+        }
+    }
 }
