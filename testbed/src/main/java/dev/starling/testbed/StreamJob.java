@@ -55,7 +55,8 @@ public final class StreamJob implements MainJob {
         final BankPeer bank;
         final BankStreams channels;
         private final Set<Bytes> seen = ConcurrentHashMap.newKeySet();
-        private final Set<Connection> ended = ConcurrentHashMap.newKeySet();
+        /** The numbers of connections that were hung up and have not finished closing. */
+        private final Set<Long> ended = ConcurrentHashMap.newKeySet();
 
         Member(int number, Peer peer) {
             this.number = number;
@@ -116,16 +117,16 @@ public final class StreamJob implements MainJob {
         /** Connections that nobody has hung up: where packets are dropped their end lasts until they pass again. */
         List<Connection> links() {
             return peer.connections().stream()
-                    .filter(connection -> !ended.contains(connection))
+                    .filter(connection -> !ended.contains(connection.number()))
                     .toList();
         }
 
         void hangUp(Member other) {
-            ended.removeIf(connection -> !connection.isOpen());
+            ended.removeIf(gone -> peer.connections().stream().noneMatch(connection -> connection.number() == gone));
             channels.end(other.bank.name());
             for (Connection connection : peer.connections()) {
                 if (connection.remote().equals(other.peer.peerId())) {
-                    ended.add(connection);
+                    ended.add(connection.number());
                     connection.close();
                 }
             }

@@ -80,4 +80,25 @@ class ScenarioLibraryTest {
                     .isTrue();
         }
     }
+
+    @Test
+    void a_ring_heals_after_a_ping_across_the_cut() {
+        Scenario scenario = ScenarioFile.parse("""
+                name: heal
+                about: A ring is healed after a ping across the cut.
+                peers: 4
+                topology: ring
+                event:
+                  - {at: 1s, do: partition 0-1 | 2-3}
+                  - {at: 2s, do: ping 0 2, expect: {answered: false}}
+                  - {at: 6s, do: heal}
+                  - {at: 25s, do: publish 1 hi, expect: {received: 3}}
+                checks: {parts: 1}
+                """);
+        try (World world = ScenarioRun.world(scenario)) {
+            ScenarioRun.Result result =
+                    ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (at, control) -> {}, step -> {});
+            assertThat(result.held()).as("%s\n%s", result.steps(), result.verdicts()).isTrue();
+        }
+    }
 }
