@@ -74,13 +74,10 @@ public final class Addresses {
     public static Endpoint udp(String address) {
         try {
             String bare = tidy(address);
+            refusePortAlone(bare);
             return bare.startsWith("/") ? udp(Multiaddr.parse(bare)) : Endpoint.parse(bare);
         } catch (IllegalArgumentException e) {
-            throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS,
-                    "cannot use the address \"" + address + "\": " + e.getMessage()
-                            + "; expected e.g. /ip4/192.0.2.7/udp/9001 or 192.0.2.7:9001",
-                    e);
+            throw invalid(address, e, "/ip4/192.0.2.7/udp/9001 or 192.0.2.7:9001");
         }
     }
 
@@ -93,6 +90,7 @@ public final class Addresses {
     public static Multiaddr stream(String address) {
         try {
             String bare = tidy(address);
+            refusePortAlone(bare);
             Matcher plain = HOST_PORT.matcher(bare);
             if (!bare.isEmpty() && !bare.contains("/") && !bare.contains(":")) {
                 throw new IllegalArgumentException("it has no port");
@@ -104,12 +102,23 @@ public final class Addresses {
             throw new IllegalArgumentException(
                     placeOnly(parsed) ? "it has no port" : "not an address of a byte stream");
         } catch (IllegalArgumentException e) {
-            throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS,
-                    "cannot use the address \"" + address + "\": " + e.getMessage()
-                            + "; expected e.g. /ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…",
-                    e);
+            throw invalid(address, e, "/ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…");
         }
+    }
+
+    private static void refusePortAlone(String address) {
+        if (address.matches(":?[0-9]{1,5}")) {
+            throw new IllegalArgumentException("it has only a port, and no host such as 127.0.0.1 or 0.0.0.0");
+        }
+    }
+
+    /** The examples replace those of the parser that has failed. */
+    private static PeerException invalid(String address, IllegalArgumentException cause, String examples) {
+        String reason = String.valueOf(cause.getMessage()).replaceFirst("(?s); expected e\\.g\\. .*", "");
+        return new PeerException(
+                PeerException.Code.BAD_ADDRESS,
+                "cannot use the address \"" + address + "\": " + reason + "; expected e.g. " + examples,
+                cause);
     }
 
     /** Whether it names a host and nothing on it. */

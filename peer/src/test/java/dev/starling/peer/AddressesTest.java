@@ -7,6 +7,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.testing.Seeds;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,5 +80,15 @@ final class AddressesTest {
     void an_endpoint_written_as_a_multiaddr_is_read_back(RandomGenerator random) {
         Endpoint endpoint = new Endpoint(IpAddress.ofIpv4(random.nextInt()), random.nextInt(65536));
         assertThat(Addresses.udp(Multiaddr.of(endpoint, "udp").toString())).isEqualTo(endpoint);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4001, it has only a port", ":4001, it has only a port", "1.2.3:4001, not an IP address"})
+    void a_refusal_names_the_cause_and_gives_examples_once(String text, String cause) {
+        for (Runnable parse : List.<Runnable>of(() -> Addresses.udp(text), () -> Addresses.stream(text))) {
+            assertThatExceptionOfType(PeerException.class)
+                    .isThrownBy(parse::run)
+                    .satisfies(e -> assertThat(e.getMessage()).contains(cause).containsOnlyOnce("expected e.g."));
+        }
     }
 }

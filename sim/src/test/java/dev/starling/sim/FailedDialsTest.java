@@ -133,4 +133,10 @@ final class FailedDialsTest {
         Multiaddr there = relay().addresses().getFirst().withoutPeerId().orElseThrow();
         assertThat(why(caller, there + "/p2p/" + world.newIdentity().peerId())).doesNotContain("NAT");
     }
+
+    @Test
+    void a_refused_connection_gets_no_advice_about_nats() {
+        String closedPort = relay().addresses().getFirst().toString().replace("/tcp/4001", "/tcp/4002");
+        assertThat(why(behind(NatKind.PRC), closedPort)).contains("refused").doesNotContain("NAT", "relay");
+    }
 }

@@ -18,6 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Units for which others compute as well. */
 final class Helped implements JobUnits {
+    /** A single look may fall between two units. */
+    private static final int IDLE_LOOKS = 2;
+
     private final Results units;
     private final Report report;
     private final List<String> names;
@@ -26,6 +29,8 @@ final class Helped implements JobUnits {
 
     private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
     private boolean stalled;
+    private volatile boolean hasVolunteers;
+    private long idleLooks;
 
     Helped(Results units, Report report) {
         this.units = units;
@@ -126,6 +131,7 @@ final class Helped implements JobUnits {
 
     @Override
     public void helps(String worker) {
+        hasVolunteers = true;
         report.note(worker + " helps");
     }
 
@@ -138,6 +144,11 @@ final class Helped implements JobUnits {
                             + " or start again with --cores 1, or among friends with --copies 1");
         }
         stalled = now;
+        idleLooks = hasVolunteers && !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
+        if (idleLooks == IDLE_LOOKS) {
+            report.note("no volunteer is computing: each has left, works on another job, or pauses because its computer is in use, on"
+                    + " battery or outside its --hours; 'starling volunteer --always' does not pause");
+        }
     }
 
     /** The last word where the user has ended it. */

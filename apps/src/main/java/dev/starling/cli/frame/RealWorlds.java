@@ -17,6 +17,7 @@ import dev.starling.net.page.FilePage;
 import dev.starling.net.web.MailboxDoor;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.WebDoor;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
 import dev.starling.transfer.Listing;
@@ -63,7 +64,8 @@ public final class RealWorlds implements Worlds {
     @Override
     public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
         prepared.run();
-        RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"))
+        RealWorld world = RealWorld.open((text, cause) -> problems.accept(
+                        text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
                 .whenBroken(peer -> broken.run());
         if (files.certificate() != null) {
             world.certificate(files.certificate(), files.key());

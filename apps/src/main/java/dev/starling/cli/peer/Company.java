@@ -51,6 +51,11 @@ public final class Company {
         return !bootstrap.isEmpty();
     }
 
+    /** Whether no option lets this peer find others or be found from another machine. */
+    public boolean isIsolated() {
+        return bootstrap.isEmpty() && listen.isEmpty() && !mdns;
+    }
+
     /** Says so when nobody who is named has been reached by now. */
     public void tellIfAlone(HostSession session, Console console) {
         if (isExpected() && session.peer().connections().isEmpty()) {

@@ -22,6 +22,9 @@ final class Departure {
     /** And later where it may still be on its way, at 64 kB a second. */
     private static final long BYTE_NS = 1_000_000_000L / 64_000;
 
+    /** A peer that reads sends a window update within one initial yamux window, so a longer queue does not delay its next sign of life. */
+    private static final long QUEUED_BYTES_COUNTED_MAX = 256 << 10;
+
     private final HostedConnection connection;
     private final ConnectionStack machine;
     private final StreamUsers users;
@@ -69,7 +72,8 @@ final class Departure {
             signs = -1;
         } else if (traffic.signs() != signs) {
             signs = traffic.signs();
-            long underWay = Math.max(traffic.unansweredBytes(), users.waitingBytes() + machine.waitingBytes());
+            long queued = Math.min(QUEUED_BYTES_COUNTED_MAX, users.waitingBytes() + machine.waitingBytes());
+            long underWay = Math.max(traffic.unansweredBytes(), queued);
             awaitedUntilNs = connection.loop().nowNs() + SILENCE_NS + BYTE_NS * underWay;
         }
     }

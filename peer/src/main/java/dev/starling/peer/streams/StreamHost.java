@@ -354,9 +354,8 @@ public final class StreamHost implements AutoCloseable {
         long lost = undelivered.get() - before;
         if (lost > 0) {
             driver.warn(
-                    options.identity().peerId() + " was closed before " + lost
-                            + " bytes that were written to its streams had been delivered",
-                    "the other sides took nothing for too long, or were gone");
+                    lost + " bytes were not delivered before this peer closed",
+                    "a remote peer stopped reading or disconnected");
         }
     }
 
