@@ -293,9 +293,11 @@ final class Membership implements HostProtocol {
         begin(now -> new KadWish.FindPeer(wanted), news -> {
             switch (news) {
                 case KadNews.Found(KadPeer peer) ->
-                    search.foundUntrusted(peer.addresses().stream()
-                            .map(address -> address.withPeerId(wanted))
-                            .toList(), rule.source());
+                    search.foundUntrusted(
+                            peer.addresses().stream()
+                                    .map(address -> address.withPeerId(wanted))
+                                    .toList(),
+                            rule.source());
                 case KadNews.Done _, KadNews.Failed _ -> done.run();
                 case KadNews.Heard _, KadNews.Provider _, KadNews.Value _ -> {}
             }

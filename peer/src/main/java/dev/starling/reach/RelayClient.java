@@ -183,11 +183,13 @@ public final class RelayClient implements HostProtocol, Transport {
             return places.values().stream().anyMatch(place -> !place.addresses().isEmpty());
         }
         boolean noRelayExpected = host().bootstrap().isEmpty()
-                || host().connections().stream().anyMatch(one -> one.identified().isDone() && !LostWays.relays(one));
+                || host().connections().stream()
+                        .anyMatch(one -> one.identified().isDone() && !LostWays.relays(one));
         return judge.anyOpen()
                 || (noRelayExpected
                         && host().addressesFor(ANYWHERE).stream()
-                                .anyMatch(address -> direct(address) && !judge.isShut(address) && !judge.isOnlySeen(address)));
+                                .anyMatch(address ->
+                                        direct(address) && !judge.isShut(address) && !judge.isOnlySeen(address)));
     }
 
     private static boolean direct(Multiaddr address) {

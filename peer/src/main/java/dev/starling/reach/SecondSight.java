@@ -67,7 +67,8 @@ final class SecondSight implements HostProtocol {
         List<Multiaddr> to = said.message().listenAddresses().stream()
                 .filter(address ->
                         isTcp(address) && address.components().getFirst().equals(there))
-                .filter(address -> PeerBook.acceptable(address, address.endpoint().map(Endpoint::ip)))
+                .filter(address ->
+                        PeerBook.acceptable(address, address.endpoint().map(Endpoint::ip)))
                 .limit(1)
                 .toList();
         if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {

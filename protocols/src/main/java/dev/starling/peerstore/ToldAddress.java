@@ -21,7 +21,8 @@ final class ToldAddress {
         if (endpoint.isEmpty()) {
             return switch (address.components().getFirst().protocol()) {
                 case P2P -> false;
-                // A zone or a path has a meaning only on the machine that names it, and a zone may precede any IP address.
+                // A zone or a path has a meaning only on the machine that names it, and a zone may precede any IP
+                // address.
                 case IP6ZONE, UNIX -> teller.isEmpty();
                 // The dialer applies this rule again to each address that a DNS name resolves to.
                 default -> true;

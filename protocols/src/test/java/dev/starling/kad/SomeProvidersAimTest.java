@@ -26,7 +26,8 @@ final class SomeProvidersAimTest {
     }
 
     private boolean answers(Aim aim, long node, long... providers) {
-        List<KadPeer> named = LongStream.of(providers).mapToObj(SomeProvidersAimTest::peer).toList();
+        List<KadPeer> named =
+                LongStream.of(providers).mapToObj(SomeProvidersAimTest::peer).toList();
         KadMessage answer = new KadMessage(KadMessage.Type.GET_PROVIDERS, KEY, Optional.empty(), List.of(), named);
         return aim.heard(peer(node), answer, news::add);
     }

@@ -259,7 +259,8 @@ final class DhtTest {
         KadPeer self = new KadPeer(provider.peerId(), provider.addresses());
         try (Stream stream = provider.open(seed.addresses().getFirst(), DhtOptions.PUBLIC)) {
             for (int i = 0; i < 2000; i++) {
-                stream.write(KadStream.framed(KadMessage.provide(Bytes.utf8("block " + i), self)).array());
+                stream.write(KadStream.framed(KadMessage.provide(Bytes.utf8("block " + i), self))
+                        .array());
             }
             stream.closeWrite();
             stream.readAll(1);

@@ -87,7 +87,9 @@ class NamesOfHostsTest {
                 Multiaddr.parse("/dns4/peer.example/tcp/4001").withPeerId(listener.peerId()));
         assertThat(dialer.connect(to, SOON).remote()).isEqualTo(listener.peerId());
         assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofMillis(1500));
-        assertThat(dialer.status().counters()).containsEntry("names.running", 0L).containsEntry("swarm.now.connects", 0L);
+        assertThat(dialer.status().counters())
+                .containsEntry("names.running", 0L)
+                .containsEntry("swarm.now.connects", 0L);
         world.close();
     }
 

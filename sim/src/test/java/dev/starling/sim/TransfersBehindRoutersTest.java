@@ -178,7 +178,8 @@ class TransfersBehindRoutersTest {
 
         Sending sending = sender.send("hello", options -> options.server(local).relay(Optional.empty()));
         URI remote = TextStreams.url(home.peerId(), "/mailbox/1");
-        try (Getting getting = behind(router).get(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {
+        try (Getting getting = behind(router)
+                .get(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {
             assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
         }
         sending.await();

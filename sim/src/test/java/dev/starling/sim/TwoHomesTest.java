@@ -34,7 +34,8 @@ final class TwoHomesTest {
             .listen("/ip4/0.0.0.0/tcp/9001")
             .protocol(new RelayService(RelayLimits.DEFAULT))
             .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT)));
-    private final IpAddress seedIp = seed.addresses().getFirst().endpoint().orElseThrow().ip();
+    private final IpAddress seedIp =
+            seed.addresses().getFirst().endpoint().orElseThrow().ip();
 
     @AfterEach
     void close() {

@@ -49,8 +49,8 @@ final class UntrustedAddressesTest {
         KadPeer closer = new KadPeer(named, List.of(Multiaddr.parse(address)));
         node.handle(DhtOptions.PUBLIC, stream -> {
             stream.readAll(KadCodec.SENT_BYTES_MAX);
-            KadMessage answer =
-                    new KadMessage(KadMessage.Type.FIND_NODE, Bytes.EMPTY, Optional.empty(), List.of(closer), List.of());
+            KadMessage answer = new KadMessage(
+                    KadMessage.Type.FIND_NODE, Bytes.EMPTY, Optional.empty(), List.of(closer), List.of());
             stream.write(KadStream.framed(answer).array());
         });
         Dht dht = Dht.on(victim);

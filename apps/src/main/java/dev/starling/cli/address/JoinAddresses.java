@@ -27,8 +27,9 @@ public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
         public static Scope of(Multiaddr address) {
             return address.endpoint()
                     .map(endpoint -> of(endpoint.ip()))
-                    .orElseGet(() ->
-                            address.components().getFirst().text().equalsIgnoreCase("localhost") ? THIS_MACHINE : INTERNET);
+                    .orElseGet(() -> address.components().getFirst().text().equalsIgnoreCase("localhost")
+                            ? THIS_MACHINE
+                            : INTERNET);
         }
 
         public static Scope of(IpAddress ip) {
@@ -51,7 +52,8 @@ public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
                 .min(Comparator.comparing(Scope::of))
                 .filter(best -> chosen.isEmpty() || Scope.of(best) == Scope.INTERNET)
                 .ifPresent(chosen::add);
-        return new JoinAddresses(List.copyOf(chosen), chosen.isEmpty() ? Scope.THIS_MACHINE : Scope.of(chosen.getFirst()));
+        return new JoinAddresses(
+                List.copyOf(chosen), chosen.isEmpty() ? Scope.THIS_MACHINE : Scope.of(chosen.getFirst()));
     }
 
     /** The command-line options for the other person. */

@@ -297,7 +297,8 @@ public final class ComputeCommand extends CliCommand {
                 + switch (join.scope()) {
                     case INTERNET -> "";
                     case LOCAL_NETWORK -> "  # in this network only; other networks need a 'starling seed --relay'";
-                    case THIS_MACHINE -> "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others";
+                    case THIS_MACHINE ->
+                        "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others";
                 };
     }
 

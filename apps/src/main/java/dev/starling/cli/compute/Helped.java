@@ -146,8 +146,9 @@ final class Helped implements JobUnits {
         stalled = now;
         idleLooks = hasVolunteers && !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
         if (idleLooks == IDLE_LOOKS) {
-            report.note("no volunteer is computing: each has left, works on another job, or pauses because its computer is in use, on"
-                    + " battery or outside its --hours; 'starling volunteer --always' does not pause");
+            report.note(
+                    "no volunteer is computing: each has left, works on another job, or pauses because its computer is in use, on"
+                            + " battery or outside its --hours; 'starling volunteer --always' does not pause");
         }
     }
 

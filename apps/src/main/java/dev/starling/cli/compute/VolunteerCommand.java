@@ -101,8 +101,9 @@ public final class VolunteerCommand extends CliCommand {
                             ? "lends " + many + (many == 1 ? " core" : " cores") + "; Ctrl-C ends it"
                             : "waits for jobs; Ctrl-C ends it");
             if (company.isIsolated()) {
-                console.note("no way to find jobs was given: add --mdns for the local network, or the --bootstrap option that"
-                        + " 'starling compute' prints");
+                console.note(
+                        "no way to find jobs was given: add --mdns for the local network, or the --bootstrap option that"
+                                + " 'starling compute' prints");
             }
             try {
                 if (always) {

@@ -108,8 +108,8 @@ public final class RealWorlds implements Worlds {
     @Override
     public Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
-        Optional<RunningPeers.Answering> ofState =
-                Optional.ofNullable(state).flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
+        Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
+                .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
         return () -> {
             ofUser.ifPresent(RunningPeers.Answering::close);
             ofState.ifPresent(RunningPeers.Answering::close);

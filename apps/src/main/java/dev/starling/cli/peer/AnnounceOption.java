@@ -22,7 +22,8 @@ final class AnnounceOption {
             names = "--announce",
             paramLabel = "HOST",
             order = 11,
-            description = "The public IP address or name for all services, if a NAT maps it to this machine with the same ports.")
+            description =
+                    "The public IP address or name for all services, if a NAT maps it to this machine with the same ports.")
     private @Nullable String host;
 
     AnnounceOption() {}

@@ -95,7 +95,10 @@ public final class HostSession implements AutoCloseable {
                     ? settings.identity
                     : shell.worlds().identity(settings.key, state, world);
             Peer peer = world.peer(identity, options -> {
-                options.srp(false).listenByDefault(false).security(settings.security).onWrongBootstrap(console::note);
+                options.srp(false)
+                        .listenByDefault(false)
+                        .security(settings.security)
+                        .onWrongBootstrap(console::note);
                 if (state != null) {
                     options.store(state.store());
                 }

@@ -114,8 +114,9 @@ public final class SeedCommand extends CliCommand {
             try {
                 console.result(lines::json, () -> lines.text(console.paint()));
                 if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {
-                    console.note("these addresses are private, so only this network can use them; if a NAT maps a public address to this"
-                            + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
+                    console.note(
+                            "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
+                                    + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
                 }
                 session.stop().await();
             } finally {

@@ -56,7 +56,8 @@ record SeedLines(
         StringBuilder text = new StringBuilder()
                 .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.localEndpoint()))
                 .append('\n')
-                .append(paint.faint("others join with  --bootstrap " + reachable.getFirst() + "  (Ctrl-C ends the seed)"));
+                .append(paint.faint(
+                        "others join with  --bootstrap " + reachable.getFirst() + "  (Ctrl-C ends the seed)"));
         if (relays) {
             text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
         }
@@ -69,7 +70,8 @@ record SeedLines(
 
     private List<String> addresses() {
         return announced
-                .map(ip -> AnnounceOption.listeners(peer, ip).stream().map(address -> address.withPeerId(peer.peerId())))
+                .map(ip ->
+                        AnnounceOption.listeners(peer, ip).stream().map(address -> address.withPeerId(peer.peerId())))
                 .orElseGet(() -> peer.addresses().stream())
                 .map(Multiaddr::toString)
                 .toList();

@@ -39,7 +39,8 @@ public final class StatusCommand extends CliCommand {
             names = "--state",
             paramLabel = "DIR",
             order = 1,
-            description = "Ask the host or seed that uses this state folder, such as a service that runs as another user.")
+            description =
+                    "Ask the host or seed that uses this state folder, such as a service that runs as another user.")
     private @Nullable Path state;
 
     @Option(

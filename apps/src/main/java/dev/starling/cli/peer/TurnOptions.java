@@ -107,7 +107,12 @@ final class TurnOptions {
      *
      * @param identity what a made-up password is made from, so that it stays as long as the seed's state
      */
-    Ready ready(CliCommand command, Endpoint listen, Optional<IpAddress> announced, Identity identity, long bytesPerSecond) {
+    Ready ready(
+            CliCommand command,
+            Endpoint listen,
+            Optional<IpAddress> announced,
+            Identity identity,
+            long bytesPerSecond) {
         IpAddress own = address == null && announced.isPresent() ? announced.get() : own(command, listen);
         Map<String, String> passwords = new LinkedHashMap<>();
         for (String user : users) {
@@ -123,7 +128,10 @@ final class TurnOptions {
             passwords.putAll(said);
         }
         TurnServerMachine machine = new TurnServerMachine(
-                new TurnUsers(REALM, passwords, shared), TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond), own, command.shell().worlds().ownAddresses());
+                new TurnUsers(REALM, passwords, shared),
+                TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond),
+                own,
+                command.shell().worlds().ownAddresses());
         return new Ready(machine, new Endpoint(own, listen.port()), said);
     }
 

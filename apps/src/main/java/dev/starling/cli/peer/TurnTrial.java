@@ -43,8 +43,8 @@ final class TurnTrial {
 
         String text() {
             return problem.isEmpty()
-                    ? "allocated " + relayed.map(Endpoint::toString).orElse("") + ", and carried a datagram after " + tookMs
-                            + " ms" + (warning.isEmpty() ? "" : "; warning: " + warning)
+                    ? "allocated " + relayed.map(Endpoint::toString).orElse("") + ", and carried a datagram after "
+                            + tookMs + " ms" + (warning.isEmpty() ? "" : "; warning: " + warning)
                     : "does not work: " + problem;
         }
     }
@@ -92,14 +92,19 @@ final class TurnTrial {
             long tookMs = world.elapsed().minus(begun).toMillis();
             run.command(new Command.Leave());
             String missing = relayed.isPresent() ? "nothing came through it" : server + " does not answer";
-            return new Result(relayed, tookMs, told.orElse(missing), relayed.map(at -> warning(server, at)).orElse(""));
+            return new Result(
+                    relayed,
+                    tookMs,
+                    told.orElse(missing),
+                    relayed.map(at -> warning(server, at)).orElse(""));
         }
     }
 
     /** The test datagram never leaves the server, so it also passes through an address that nobody else can reach. */
     static String warning(Endpoint server, Endpoint relayed) {
         return Scope.of(relayed.ip()).compareTo(Scope.of(server.ip())) > 0
-                ? "the relayed address " + relayed.ip() + " is not reachable from outside the server's network; start a seed with --announce "
+                ? "the relayed address " + relayed.ip()
+                        + " is not reachable from outside the server's network; start a seed with --announce "
                         + server.ip()
                 : "";
     }

@@ -118,7 +118,11 @@ final class ChatFiles implements AutoCloseable {
         String what = described(listing.name(), listing.folder(), listing.bytes());
         room.say(
                 "gives " + what + ": starling get " + code + " --relay-url " + server + " --transit-helper none",
-                Optional.of(new Offer(what, code, server.toString(), settings.server.isEmpty() ? Optional.of(session.peer().peerId()) : Optional.empty())));
+                Optional.of(new Offer(
+                        what,
+                        code,
+                        server.toString(),
+                        settings.server.isEmpty() ? Optional.of(session.peer().peerId()) : Optional.empty())));
         console.note("others can get " + what + " as long as you are here");
         host.apart("giving", () -> {
             try {
@@ -217,8 +221,9 @@ final class ChatFiles implements AutoCloseable {
         try {
             return session.peer().connect(sender, settings.patience).isOpen();
         } catch (PeerException unreachable) {
-            console.note("there is no connection to the sender, so its local address is tried; if that fails, the sender has left"
-                    + " or you both need the same --bootstrap of a 'starling seed --relay'");
+            console.note(
+                    "there is no connection to the sender, so its local address is tried; if that fails, the sender has left"
+                            + " or you both need the same --bootstrap of a 'starling seed --relay'");
             return false;
         }
     }

@@ -22,7 +22,8 @@ final class JoinAddressesTest {
 
     @Test
     void a_public_peer_adds_its_own_address() {
-        assertThat(JoinAddresses.of(List.of(SEED), List.of(HOME, PUBLIC)).addresses()).containsExactly(SEED, PUBLIC);
+        assertThat(JoinAddresses.of(List.of(SEED), List.of(HOME, PUBLIC)).addresses())
+                .containsExactly(SEED, PUBLIC);
     }
 
     @Test

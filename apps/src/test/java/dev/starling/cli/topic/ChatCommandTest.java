@@ -116,7 +116,9 @@ class ChatCommandTest {
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
             ChatRoom room = new ChatRoom(document, "liar");
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
-            room.say("look", Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
+            room.say(
+                    "look",
+                    Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
             ben.until("gives photo.jpg (5 B): /get 2");
         }
@@ -212,7 +214,9 @@ class ChatCommandTest {
             Result ben = document.with(
                     _ -> new Cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "500ms"));
             assertThat(ben.exitCode()).isEqualTo(1);
-            assertThat(ben.err()).contains("fetching the history", "not confirmed").doesNotContain("is lost", "check the");
+            assertThat(ben.err())
+                    .contains("fetching the history", "not confirmed")
+                    .doesNotContain("is lost", "check the");
         }
     }
 }

@@ -185,15 +185,16 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     /** The Stream Relay Protocol knows only IP addresses. */
     private void introduce(SrpHost present, Multiaddr name) {
         LinkDriver links = driver.links();
-        links.home().execute(() -> links.resolve(name, answer -> {
-            if (answer.addresses().isEmpty()) {
-                driver.warn("cannot resolve the bootstrap peer " + name, String.join("; ", answer.problems()));
-            } else if (closedBecause == null) {
-                answer.addresses().stream()
-                        .flatMap(address -> address.endpoint().stream())
-                        .forEach(present::introduce);
-            }
-        }));
+        links.home()
+                .execute(() -> links.resolve(name, answer -> {
+                    if (answer.addresses().isEmpty()) {
+                        driver.warn("cannot resolve the bootstrap peer " + name, String.join("; ", answer.problems()));
+                    } else if (closedBecause == null) {
+                        answer.addresses().stream()
+                                .flatMap(address -> address.endpoint().stream())
+                                .forEach(present::introduce);
+                    }
+                }));
     }
 
     @Override

@@ -64,7 +64,9 @@ final class ConnectCall implements Connecting.Asker {
         // If every address has refused, the machine was reached, and advice about NATs would mislead.
         boolean refused = !attempts.isEmpty()
                 && attempts.stream().allMatch(attempt -> attempt.code().equals("refused"));
-        if (refused || why.code() != PeerException.Code.UNREACHABLE || !attempts.stream().allMatch(ConnectCall::isUnanswered)) {
+        if (refused
+                || why.code() != PeerException.Code.UNREACHABLE
+                || !attempts.stream().allMatch(ConnectCall::isUnanswered)) {
             result.fail(why);
             return;
         }

@@ -281,6 +281,7 @@ final class Connecting {
     /** The world has closed all links: whoever still waits learns so. */
     void closed() {
         PeerException cause = new PeerException(PeerException.Code.CLOSED, "the peer is closed");
-        List.copyOf(requests.values()).forEach(request -> request.question.asker().failed(cause));
+        List.copyOf(requests.values())
+                .forEach(request -> request.question.asker().failed(cause));
     }
 }

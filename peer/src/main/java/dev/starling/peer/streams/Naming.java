@@ -61,7 +61,10 @@ final class Naming {
 
     /** As above, and also passes the addresses of each name to {@code each} as soon as they are known. */
     Lookup resolve(
-            List<Multiaddr> named, long withinNs, BiConsumer<Multiaddr, List<Multiaddr>> each, Consumer<Answer> answer) {
+            List<Multiaddr> named,
+            long withinNs,
+            BiConsumer<Multiaddr, List<Multiaddr>> each,
+            Consumer<Answer> answer) {
         Lookup lookup = new Lookup(each, answer);
         lookup.begin(named, withinNs);
         return lookup;

@@ -226,7 +226,9 @@ record ProtocolDoor(
 
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return TextStreams.isUrl(server) ? TextStreams.converse(this, server, handler) : links.converse(server, handler);
+        return TextStreams.isUrl(server)
+                ? TextStreams.converse(this, server, handler)
+                : links.converse(server, handler);
     }
 
     @Override

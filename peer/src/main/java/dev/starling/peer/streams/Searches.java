@@ -132,29 +132,30 @@ final class Searches {
             long dial = tokens.getAsLong();
             dials.add(dial);
             long leftNs = Math.max(1, endNs - home.nowNs());
-            connecting.ask(dial, new Connecting.Question(Optional.of(peer), to, source, false, leftNs, new Connecting.Asker() {
-                @Override
-                public void reached(HostedConnection connection) {
-                    dials.remove(dial);
-                    if (open.remove(token) != null) {
-                        end();
-                        question.asker().reached(connection);
-                    }
-                }
+            connecting.ask(
+                    dial, new Connecting.Question(Optional.of(peer), to, source, false, leftNs, new Connecting.Asker() {
+                        @Override
+                        public void reached(HostedConnection connection) {
+                            dials.remove(dial);
+                            if (open.remove(token) != null) {
+                                end();
+                                question.asker().reached(connection);
+                            }
+                        }
 
-                @Override
-                public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
-                    question.asker().tried(attempts);
-                }
+                        @Override
+                        public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
+                            question.asker().tried(attempts);
+                        }
 
-                @Override
-                public void failed(PeerException why) {
-                    dials.remove(dial);
-                    // What became of an address that was found says more than that none was known.
-                    failure = failure == null || !to.isEmpty() ? why : failure;
-                    due();
-                }
-            }));
+                        @Override
+                        public void failed(PeerException why) {
+                            dials.remove(dial);
+                            // What became of an address that was found says more than that none was known.
+                            failure = failure == null || !to.isEmpty() ? why : failure;
+                            due();
+                        }
+                    }));
         }
 
         private void due() {

@@ -101,7 +101,11 @@ final class SwarmRun implements ConnectionFate {
         shares = new Shares(options.set().resources());
         spoken = new SpokenSecurity(options.set().security());
         connecting = new Connecting(
-                links, book, tokens::incrementAndGet, this::give, peer -> machine.connection(peer).isPresent(),
+                links,
+                book,
+                tokens::incrementAndGet,
+                this::give,
+                peer -> machine.connection(peer).isPresent(),
                 () -> host.count("untrusted-address-rejected"));
         keeping = new Bookkeeping(book, options.set().store(), home);
         local = new LocalPeers(options.set().mdnsDials(), home, book, peer -> kept(peer) != null, this::ask);

@@ -25,7 +25,10 @@ final class AnswerReaderTest {
     private static ProtoWriter peer(PeerId id) {
         ProtoWriter peer = new ProtoWriter().bytes(1, id.bytes());
         for (int i = 0; i < 10; i++) {
-            peer.bytes(2, Multiaddr.parse("/dns4/" + "a".repeat(60) + ".example/tcp/" + (4000 + i)).bytes());
+            peer.bytes(
+                    2,
+                    Multiaddr.parse("/dns4/" + "a".repeat(60) + ".example/tcp/" + (4000 + i))
+                            .bytes());
         }
         return peer;
     }
@@ -38,7 +41,9 @@ final class AnswerReaderTest {
         for (int i = 0; i < 4000; i++) {
             message.message(9, provider);
         }
-        byte[] wire = LengthPrefixed.framed(message.message(8, peer(id(2))).fixed64(20, 1).toBytes()).array();
+        byte[] wire = LengthPrefixed.framed(
+                        message.message(8, peer(id(2))).fixed64(20, 1).toBytes())
+                .array();
         assertThat(wire.length).isBetween(3_000_000, AnswerReader.WIRE_BYTES_MAX);
 
         AnswerReader reader = new AnswerReader();

@@ -98,7 +98,9 @@ class ScenarioLibraryTest {
         try (World world = ScenarioRun.world(scenario)) {
             ScenarioRun.Result result =
                     ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (at, control) -> {}, step -> {});
-            assertThat(result.held()).as("%s\n%s", result.steps(), result.verdicts()).isTrue();
+            assertThat(result.held())
+                    .as("%s\n%s", result.steps(), result.verdicts())
+                    .isTrue();
         }
     }
 }
