@@ -29,7 +29,6 @@ final class Helped implements JobUnits {
 
     private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
     private boolean stalled;
-    private volatile boolean hasVolunteers;
     private long idleLooks;
 
     Helped(Results units, Report report) {
@@ -131,11 +130,10 @@ final class Helped implements JobUnits {
 
     @Override
     public void helps(String worker) {
-        hasVolunteers = true;
         report.note(worker + " helps");
     }
 
-    /** Says so when nobody computes and answers wait to be confirmed; once, until the job has moved again. */
+    /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
     void tellIfStalled(JobPicture picture) {
         boolean now = picture.lacksOpinions();
         if (now && !stalled) {
@@ -144,10 +142,10 @@ final class Helped implements JobUnits {
                             + " or start again with --cores 1, or among friends with --copies 1");
         }
         stalled = now;
-        idleLooks = hasVolunteers && !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
+        idleLooks = !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
         if (idleLooks == IDLE_LOOKS) {
             report.note(
-                    "no volunteer is computing: each has left, works on another job, or pauses because its computer is in use, on"
+                    "no volunteer is computing: none is connected, or each works on another job or pauses because its computer is in use, on"
                             + " battery or outside its --hours; 'starling volunteer --always' does not pause");
         }
     }

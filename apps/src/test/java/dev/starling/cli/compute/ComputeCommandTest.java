@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -187,5 +192,33 @@ class ComputeCommandTest {
                 "--out",
                 folder.resolve("out").toString());
         assertThat(refused.err()).contains("without debug information, or use --local");
+    }
+
+    @Test
+    @Tag("system")
+    void a_volunteer_without_a_way_to_find_jobs_says_so() throws InterruptedException {
+        Cli.Running volunteer = new Cli().start("volunteer", "--always");
+        volunteer.until("no way to find jobs");
+        assertThat(volunteer.stop().err()).contains("--mdns", "--bootstrap");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_job_whose_only_volunteer_pauses_says_so() throws IOException, InterruptedException {
+        Cli.Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
+        LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MINUTES);
+        String later = now.plusHours(3) + "-" + now.plusHours(4);
+        Cli.Running volunteer = new Cli().start("volunteer", "--hours", later, "--bootstrap", at);
+        volunteer.until("waits: ");
+        String lines =
+                Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
+        String out = folder.resolve("out").toString();
+        Cli.Running job =
+                new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--bootstrap", at);
+        job.until("no volunteer is computing", Duration.ofSeconds(45));
+        assertThat(job.stop().err()).contains("in use", "--always");
+        volunteer.stop();
+        seed.stop();
     }
 }

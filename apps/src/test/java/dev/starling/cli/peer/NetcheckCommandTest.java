@@ -142,7 +142,8 @@ class NetcheckCommandTest {
     @Tag("system")
     void a_seed_without_the_option_says_nothing_of_stun() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
-        assertThat(Json.object(seed.firstLine())).containsOnlyKeys("event", "address", "port", "peerId", "libp2pPeerId", "addrs");
+        assertThat(Json.object(seed.firstLine()))
+                .containsOnlyKeys("event", "address", "port", "peerId", "libp2pPeerId", "addrs");
         seed.stop();
     }
 
