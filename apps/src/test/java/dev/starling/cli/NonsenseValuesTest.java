@@ -70,7 +70,7 @@ class NonsenseValuesTest {
                         "1.2.3:9001",
                         "1.2.3.400:9001",
                         "/ip4/127.0.0.1",
-                        "/ip4/127.0.0.1/tcp/9001",
+                        "/ip4/127.0.0.1/tcp/9001/ws",
                         "/ip6/zz/udp/1",
                         "::1:9001x",
                         "[::1]",
@@ -98,6 +98,10 @@ class NonsenseValuesTest {
                         row("seed --turn --turn-user ann", "--turn-user", "ann"),
                         row("seed --turn --turn-address here", "--turn-address", "here"),
                         row("seed --turn --turn-secret-file " + EMPTY, "--turn-secret-file"),
+                        row("seed --announce 0.0.0.0", "--announce", "0.0.0.0"),
+                        row("seed --announce 192.0.2.7:9001", "--announce", "192.0.2.7:9001"),
+                        row("status --state " + EMPTY, "--state"),
+                        row("status --timeout soon", "--timeout", "soon"),
                         row("seed extra", "extra")));
     }
 

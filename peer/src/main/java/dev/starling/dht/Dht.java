@@ -9,6 +9,7 @@ import dev.starling.kad.KadWish;
 import dev.starling.kad.value.IpnsName;
 import dev.starling.kad.value.IpnsRecord;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -85,6 +86,16 @@ public final class Dht {
         return membership.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
     }
 
+    /**
+     * Connects to a peer that a search has returned. Its addresses come from other nodes, so this method dials only those that the
+     * network permits after DNS resolution, whereas {@link Peer#connect(List, Duration)} dials whatever it is given.
+     *
+     * @throws PeerException with UNREACHABLE and the result of each attempt, or with TIMEOUT
+     */
+    public Connection connect(KadPeer peer, Duration timeout) {
+        return membership.connect(peer, timeout);
+    }
+
     /** The members closest to a key, nearest first. */
     public Quest<List<KadPeer>> closest(Bytes key) {
         return membership.begin(new KadWish.Closest(key), KadNews.Done::peers);
@@ -120,9 +131,10 @@ public final class Dht {
     }
 
     /**
-     * The first who are named. Quicker, but one member who lies can name them all.
+     * Finds a limited number of providers, which is quicker. Providers that two nodes have named come first, so a single lying node cannot
+     * displace the true ones. Two nodes that lie together can.
      *
-     * @param enough so many end the search
+     * @param enough the most providers to return
      */
     public Quest<List<KadPeer>> providers(Multihash content, int enough) {
         return providers(content.bytes(), enough);

@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -17,6 +18,7 @@ import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peerstore.PeerBook;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayCodec;
 import dev.starling.relay.RelayMessage;
@@ -173,6 +175,23 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
+    /** A host with a public address waits for its reservation too, because peers that know only its id ask the relay. */
+    @Override
+    public boolean makesReachable() {
+        OpenAddresses judge = known;
+        if (!places.isEmpty() || judge == null) {
+            return places.values().stream().anyMatch(place -> !place.addresses().isEmpty());
+        }
+        boolean noRelayExpected = host().bootstrap().isEmpty()
+                || host().connections().stream()
+                        .anyMatch(one -> one.identified().isDone() && !LostWays.relays(one));
+        return judge.anyOpen()
+                || (noRelayExpected
+                        && host().addressesFor(ANYWHERE).stream()
+                                .anyMatch(address ->
+                                        direct(address) && !judge.isShut(address) && !judge.isOnlySeen(address)));
+    }
+
     private static boolean direct(Multiaddr address) {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT);
     }
@@ -281,7 +300,12 @@ public final class RelayClient implements HostProtocol, Transport {
             return () -> {};
         }
         RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
-        host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
+        if (DnsaddrMachine.isNamed(address)) {
+            // The application's names are resolved before they get here, so this one comes from the address book.
+            host().connectUntrusted(way.relayId(), way.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_WITHIN, dialing);
+        } else {
+            host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
+        }
         return dialing;
     }
 

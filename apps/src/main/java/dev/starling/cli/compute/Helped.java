@@ -18,6 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Units for which others compute as well. */
 final class Helped implements JobUnits {
+    /** A single look may fall between two units. */
+    private static final int IDLE_LOOKS = 2;
+
     private final Results units;
     private final Report report;
     private final List<String> names;
@@ -26,6 +29,7 @@ final class Helped implements JobUnits {
 
     private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
     private boolean stalled;
+    private long idleLooks;
 
     Helped(Results units, Report report) {
         this.units = units;
@@ -129,7 +133,7 @@ final class Helped implements JobUnits {
         report.note(worker + " helps");
     }
 
-    /** Says so when nobody computes and answers wait to be confirmed; once, until the job has moved again. */
+    /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
     void tellIfStalled(JobPicture picture) {
         boolean now = picture.lacksOpinions();
         if (now && !stalled) {
@@ -138,6 +142,12 @@ final class Helped implements JobUnits {
                             + " or start again with --cores 1, or among friends with --copies 1");
         }
         stalled = now;
+        idleLooks = !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
+        if (idleLooks == IDLE_LOOKS) {
+            report.note(
+                    "no volunteer is computing: none is connected, or each works on another job or pauses because its computer is in use, on"
+                            + " battery or outside its --hours; 'starling volunteer --always' does not pause");
+        }
     }
 
     /** The last word where the user has ended it. */

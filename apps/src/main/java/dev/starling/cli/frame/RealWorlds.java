@@ -17,6 +17,7 @@ import dev.starling.net.page.FilePage;
 import dev.starling.net.web.MailboxDoor;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.WebDoor;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
 import dev.starling.transfer.Listing;
@@ -24,12 +25,14 @@ import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sockets, the wall clock, the disk and the process's signals. */
 public final class RealWorlds implements Worlds {
@@ -61,7 +64,8 @@ public final class RealWorlds implements Worlds {
     @Override
     public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
         prepared.run();
-        RealWorld world = RealWorld.open((text, cause) -> problems.accept(text + " (" + cause + ")"))
+        RealWorld world = RealWorld.open((text, cause) -> problems.accept(
+                        text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
                 .whenBroken(peer -> broken.run());
         if (files.certificate() != null) {
             world.certificate(files.certificate(), files.key());
@@ -102,9 +106,14 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public Answering answer(Map<String, String> environment, Supplier<String> status) {
-        Optional<RunningPeers.Answering> answering = new RunningPeers(environment).answer(status);
-        return () -> answering.ifPresent(RunningPeers.Answering::close);
+    public Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+        Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
+        Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
+                .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
+        return () -> {
+            ofUser.ifPresent(RunningPeers.Answering::close);
+            ofState.ifPresent(RunningPeers.Answering::close);
+        };
     }
 
     @Override
@@ -172,8 +181,10 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public List<String> running(Map<String, String> environment) {
-        return new RunningPeers(environment).ask();
+    public Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
+        RunningPeers peers = state == null ? new RunningPeers(environment) : RunningPeers.inStateFolder(state);
+        RunningPeers.Survey survey = peers.ask(timeout);
+        return new Statuses(survey.answers(), survey.problems());
     }
 
     @Override

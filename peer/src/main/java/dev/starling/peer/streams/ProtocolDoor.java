@@ -22,6 +22,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -121,6 +122,13 @@ record ProtocolDoor(
     }
 
     @Override
+    public void connectUntrusted(
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
+        ask(new Connecting.Question(
+                Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), asker(answer)));
+    }
+
+    @Override
     public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
         ask(Optional.empty(), List.of(to), true, timeout, answer);
     }
@@ -153,18 +161,25 @@ record ProtocolDoor(
     }
 
     private void ask(Optional<PeerId> peer, List<Multiaddr> known, boolean anew, Duration timeout, Answer answer) {
-        home.execute(() ->
-                swarm.ask(new Connecting.Question(peer, known, anew, timeout.toNanos(), new Connecting.Asker() {
-                    @Override
-                    public void reached(HostedConnection connection) {
-                        guarded(() -> answer.connected(connection));
-                    }
+        ask(new Connecting.Question(peer, known, anew, timeout.toNanos(), asker(answer)));
+    }
 
-                    @Override
-                    public void failed(PeerException why) {
-                        guarded(() -> answer.failed(why));
-                    }
-                })));
+    private void ask(Connecting.Question question) {
+        home.execute(() -> swarm.ask(question));
+    }
+
+    private Connecting.Asker asker(Answer answer) {
+        return new Connecting.Asker() {
+            @Override
+            public void reached(HostedConnection connection) {
+                guarded(() -> answer.connected(connection));
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                guarded(() -> answer.failed(why));
+            }
+        };
     }
 
     @Override
@@ -211,7 +226,9 @@ record ProtocolDoor(
 
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return links.converse(server, handler);
+        return TextStreams.isUrl(server)
+                ? TextStreams.converse(this, server, handler)
+                : links.converse(server, handler);
     }
 
     @Override
