@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The documents that a peer has open. Safe to use from any thread. */
 public final class Documents {
-    /** Two who have one open tell each other what the other lacks. */
     /** The protocol id by which peers synchronize documents. */
     public static final String PROTOCOL = "/starling/documents/1.0.0";
 
