@@ -45,6 +45,11 @@ final class SomeProvidersAim implements Aim {
         for (KadPeer named : answer.providers()) {
             if (!named.is(self) && !found.containsKey(named.id())) {
                 KadPeer provider = reachable.apply(named);
+                if (from.is(self)) {
+                    // This node's own records need no confirmation, because each provider sent its record itself.
+                    accept(provider, tell);
+                    continue;
+                }
                 takeFromAnotherNode(from.id(), provider.id())
                         .ifPresentOrElse(
                                 earlier -> accept(ProvidersAim.atBoth(earlier, provider), tell),

@@ -44,6 +44,12 @@ final class SomeProvidersAimTest {
     }
 
     @Test
+    void a_record_in_the_local_store_ends_the_search_at_once() {
+        assertThat(answers(aim(1), 0, 7)).isTrue();
+        assertThat(news).containsExactly(new KadNews.Provider(peer(7)));
+    }
+
+    @Test
     void nodes_fill_the_remaining_places_in_turns() {
         Aim aim = aim(3);
         answers(aim, 1, 100, 101, 102, 103);
