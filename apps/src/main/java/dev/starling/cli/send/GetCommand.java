@@ -211,10 +211,12 @@ public final class GetCommand extends CliCommand {
             }
             throw stopped;
         }
-        if (toStdout()) {
-            return;
+        if (!toStdout()) {
+            reportSaved(where, files, getting.progress(), console);
         }
-        Progress end = getting.progress();
+    }
+
+    private static void reportSaved(String where, Offered.Files files, Progress end, Console console) {
         console.result(
                 () -> JsonLine.event("received")
                         .with("path", where)

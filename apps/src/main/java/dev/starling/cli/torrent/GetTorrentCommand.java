@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
             "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\"},"
-                    + " where kept counts the pieces and keptBytes the bytes that were already there."
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\"};"
+                    + " kept counts pieces."
         },
         footer = {
             "  starling torrent get debian.iso.torrent",
