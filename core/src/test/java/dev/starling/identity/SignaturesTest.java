@@ -26,6 +26,7 @@ import org.bouncycastle.crypto.params.ECDomainParameters;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SignaturesTest {
@@ -83,6 +84,7 @@ class SignaturesTest {
     }
 
     @Test
+    @Tag("slow")
     void an_rsa_key_above_8192_bits_signs_nothing() throws Exception {
         // Nine primes of 1,024 bits are found in a moment, two of 4,608 are not; the signature is as valid.
         RandomGenerator seeded = new SplittableRandom(1);

@@ -235,6 +235,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void a_wish_that_is_given_up_asks_nobody_more() {
         town.run(60);
         Town.Citizen one = town.citizen(1);

@@ -87,6 +87,7 @@ class TransfersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
+    @Tag("slow")
     void one_peer_gets_two_things_of_another_at_once_and_each_is_what_its_code_says(long apartMs) {
         Film first = new Film();
         Film second = new Film();
@@ -110,6 +111,7 @@ class TransfersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
+    @Tag("slow")
     void one_peer_may_use_a_code_twice_at_once(long apartMs) {
         Film film = new Film();
         List<Disk> disks = List.of(new Disk(), new Disk());
