@@ -144,12 +144,15 @@ class JobsTest {
                 .anyMatch(said -> said.accepted().orElse(false));
     }
 
-    /** Holds back every result until all five workers have a unit, so that the job cannot end before a slow worker has joined. */
-    private record StartingLine(World world, Set<String> started) {
+    /**
+     * Holds back every result until all five workers have a unit, so that the job cannot end before a slow worker has joined. The wait is
+     * limited, because a worker may get its first unit only after others have answered.
+     */
+    private record StartingLine(World world, Set<String> started, Duration opensAt) {
         Squares worker(String name, Duration takes, IntUnaryOperator answer) {
             return new Squares(world, takes, number -> {
                 started.add(name);
-                while (started.size() < 5) {
+                while (started.size() < 5 && world.elapsed().compareTo(opensAt) < 0) {
                     world.sleep(Duration.ofMillis(5));
                 }
                 return answer.applyAsInt(number);
@@ -163,7 +166,8 @@ class JobsTest {
 
     private static void helped(World world) {
         Peer boss = peer(world, List.of());
-        StartingLine line = new StartingLine(world, ConcurrentHashMap.newKeySet());
+        Duration opensAt = world.elapsed().plusSeconds(10);
+        StartingLine line = new StartingLine(world, ConcurrentHashMap.newKeySet(), opensAt);
         // Who asked before the job had begun would pause for longer than it takes.
         List<Peer> lent = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
