@@ -38,7 +38,7 @@ isolate() {
 prepare_namespaces() {
   local address folder
   # These folders get private contents: the names of `ip netns`, shared memory, and the files that JVMs name by process id.
-  for folder in /run /dev/shm /tmp/hsperfdata_root; do
+  for folder in /run /dev/shm "/tmp/hsperfdata_$(id -un)"; do
     mkdir -p "$folder" && mount -t tmpfs -o mode=755 tmpfs "$folder" || return
   done
   ip link set lo up || return
