@@ -60,7 +60,10 @@ public interface Connection {
         return open(protocols);
     }
 
-    /** What the other side says about itself; resolves once it has said so, and fails when it does not. */
+    /**
+     * Returns the remote peer's identify message, including all changes that it had pushed before this call. The result completes when
+     * the first message arrives, and fails if the peer sends none.
+     */
     Pending<Identified> identified();
 
     /**

@@ -477,7 +477,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public Pending<Identified> identified() {
-        return other.first();
+        return other.latest();
     }
 
     @Override

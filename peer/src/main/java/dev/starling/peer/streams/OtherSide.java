@@ -9,16 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /** What the other side of a connection has said about itself. Written on the connection's loop, read from any thread. */
 final class OtherSide {
-    private final Pending<Identified> first;
+    private final WaitPoint waitPoint;
+    private volatile Pending<Identified> latest;
     private volatile @Nullable Identified told;
 
     OtherSide(WaitPoint waitPoint) {
-        first = new Pending<>(waitPoint);
+        this.waitPoint = waitPoint;
+        latest = new Pending<>(waitPoint);
     }
 
-    /** Its first word. */
-    Pending<Identified> first() {
-        return first;
+    /** Returns the newest identify message, or a result that completes with the first one. */
+    Pending<Identified> latest() {
+        return latest;
     }
 
     /** Says it at first, or changes by a push what it has said before; returns the whole. */
@@ -27,14 +29,21 @@ final class OtherSide {
         IdentifyMessage whole = pushed && before != null ? before.message().changedBy(message) : message;
         Identified now = new Identified(whole, recordVerified || (pushed && before != null && before.recordVerified()));
         told = now;
-        first.complete(now);
+        if (latest.isDone()) {
+            // A protocol that joins the host later must see the pushed state, because it has missed the push itself.
+            Pending<Identified> replacement = new Pending<>(waitPoint);
+            replacement.complete(now);
+            latest = replacement;
+        } else {
+            latest.complete(now);
+        }
         return now;
     }
 
     /** It will not say anything. */
     void silent(PeerException.Code code, String why) {
-        if (!first.isDone()) {
-            first.fail(new PeerException(code, why));
+        if (!latest.isDone()) {
+            latest.fail(new PeerException(code, why));
         }
     }
 

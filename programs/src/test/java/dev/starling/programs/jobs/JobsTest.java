@@ -202,9 +202,31 @@ class JobsTest {
         liar.close();
     }
 
-    // FIXME: In a cold JVM, the liar can stay without a unit. Tag this "system" again once that is fixed.
     @Test
-    @Tag("slow")
+    void a_volunteer_finds_a_job_that_began_after_the_two_peers_connected() {
+        try (World world = SimulatedWorld.seeded(3)) {
+            Peer submitter = peer(world, List.of());
+            Peer worker = peer(world, List.of(submitter));
+            worker.connect(submitter.addresses(), Duration.ofSeconds(20));
+            world.sleep(Duration.ofSeconds(5));
+            Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
+            try (Jobs jobs = Jobs.on(submitter, squares)) {
+                Numbers numbers = new Numbers(5);
+                Job job = jobs.submit(
+                        PROGRAM, numbers, JobOptions.of("squares").cores(0).copies(1));
+                // The identify push that announces the job protocol arrives before the volunteer exists.
+                world.sleep(Duration.ofSeconds(5));
+                VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+                try (Volunteer _ = Volunteer.on(worker, squares, options, news -> {})) {
+                    assertThat(job.await(Duration.ofSeconds(10))).isTrue();
+                }
+                numbers.areRight();
+            }
+        }
+    }
+
+    @Test
+    @Tag("system")
     void volunteers_compute_and_who_lies_is_caught() {
         try (World world = RealWorld.open()) {
             helped(world);
