@@ -29,9 +29,21 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.frame to
             info.picocli;
-    opens dev.starling.cli.peer to
+    opens dev.starling.cli.group to
+            info.picocli;
+    opens dev.starling.cli.host to
+            info.picocli;
+    opens dev.starling.cli.interop to
+            info.picocli;
+    opens dev.starling.cli.key to
+            info.picocli;
+    opens dev.starling.cli.netcheck to
+            info.picocli;
+    opens dev.starling.cli.seed to
             info.picocli;
     opens dev.starling.cli.send to
+            info.picocli;
+    opens dev.starling.cli.session to
             info.picocli;
     opens dev.starling.cli.sharing to
             info.picocli;

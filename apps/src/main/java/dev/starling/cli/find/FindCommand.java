@@ -7,7 +7,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.peer.HostSettings;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.dht.Quest;
 import dev.starling.encoding.Cid;

@@ -2,7 +2,7 @@ package dev.starling.cli.find;
 
 import dev.starling.cli.address.StreamAddress;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.peer.HostSettings;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.DhtOptions;

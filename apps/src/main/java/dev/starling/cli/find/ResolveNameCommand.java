@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.peer.HostSettings;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;

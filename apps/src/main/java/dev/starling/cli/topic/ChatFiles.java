@@ -10,7 +10,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.session.HostSession;
 import dev.starling.cli.topic.ChatRoom.Offer;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;

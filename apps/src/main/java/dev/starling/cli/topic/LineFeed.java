@@ -3,7 +3,7 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Lines;
 import dev.starling.cli.frame.Problems;
-import dev.starling.cli.peer.HostSession;
+import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;

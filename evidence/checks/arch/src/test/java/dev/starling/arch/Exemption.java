@@ -38,11 +38,11 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),
             new Exemption(
-                    "cli.peer.StreamWire",
+                    "cli.host.StreamWire",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
             new Exemption(
-                    "cli.peer.HostEvents",
+                    "cli.host.HostEvents",
                     Forbidden.EXECUTORS,
                     "writes to stdout, which may block, for loops that may not"),
             new Exemption(

@@ -1,0 +1,120 @@
+package dev.starling.cli.group;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.encoding.Multiaddr;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@code starling status}. */
+@Command(
+        header = "Ask the hosts and seeds that you run on this machine how they are.",
+        description = {
+            "Tells of each 'starling host' and 'starling seed' of yours where others reach it, with whom it is connected, and"
+                    + " by which way. Exits with 1 if none runs or one does not answer.",
+            "",
+            "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
+                    + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
+                    + "\"streams\"}],\"counters\"}."
+        },
+        footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
+public final class StatusCommand extends CliCommand {
+    private static final int CONNECTIONS_SHOWN = 20;
+
+    @Option(
+            names = "--state",
+            paramLabel = "DIR",
+            order = 1,
+            description =
+                    "Ask the host or seed that uses this state folder, such as a service that runs as another user.")
+    private @Nullable Path state;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            order = 2,
+            converter = Durations.class,
+            description = "How long to wait for each process. Default: 5s.")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    public StatusCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        Worlds.Statuses statuses = shell().worlds().running(shell().environment(), state, timeout);
+        for (String answer : statuses.answers()) {
+            console.out().lineNow(console.json() ? answer : text(new JsonMapper().readTree(answer), console.paint()));
+        }
+        if (!statuses.problems().isEmpty()) {
+            throw new CommandFailed(String.join("; ", statuses.problems()));
+        }
+        if (statuses.answers().isEmpty()) {
+            throw new CommandFailed(
+                    state == null
+                            ? "no host or seed of yours runs on this machine; start one with 'starling host', or name the state"
+                                    + " folder of a service with --state"
+                            : "no host or seed has a status socket in the state folder " + state);
+        }
+        return ExitCode.DONE;
+    }
+
+    private static boolean onlyHere(JsonNode addresses) {
+        return addresses
+                .valueStream()
+                .map(address -> Multiaddr.parse(address.asString()).endpoint())
+                .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
+    }
+
+    private static String text(JsonNode said, Paint paint) {
+        List<String> lines = new ArrayList<>();
+        lines.add(paint.strong(said.path("command").asString() + " "
+                        + said.path("peerId").asString()) + ", process "
+                + said.path("pid").asLong() + ", for "
+                + Durations.text(Duration.ofSeconds(said.path("uptimeS").asLong())));
+        lines.add("reached      "
+                + switch (said.path("reached").asString()) {
+                    case "directly" -> "by everybody";
+                    case "by-relay" -> "by everybody, by way of a relay";
+                    default -> onlyHere(said.path("addrs")) ? "by this machine only" : "by the local network only";
+                });
+        said.path("addrs").forEach(address -> lines.add("  " + address.asString()));
+        if (!said.path("nat").asString("").isEmpty()) {
+            lines.add("seen         " + said.path("nat").asString());
+        }
+        if (said.path("links").asLong() > 0) {
+            lines.add("links        " + said.path("links").asLong() + " of the Stream Relay Protocol, NAT "
+                    + said.path("natType").asString());
+        }
+        JsonNode connections = said.path("connections");
+        lines.add("connections  " + connections.size());
+        int shown = 0;
+        for (JsonNode connection : connections) {
+            if (shown++ == CONNECTIONS_SHOWN) {
+                lines.add("  … and " + (connections.size() - CONNECTIONS_SHOWN) + " more (--json shows all)");
+                break;
+            }
+            lines.add("  " + (connection.path("direction").asString().equals("outbound") ? "to   " : "from ")
+                    + TerminalText.inline(connection.path("address").asString()) + "/p2p/"
+                    + connection.path("peerId").asString() + "  "
+                    + connection.path("method").asString() + ", "
+                    + connection.path("streams").asLong() + " streams");
+        }
+        return String.join("\n", lines);
+    }
+}

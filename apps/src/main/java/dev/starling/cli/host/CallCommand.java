@@ -1,0 +1,112 @@
+package dev.starling.cli.host;
+
+import dev.starling.cli.address.PeerAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalBytes;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.MeetingOptions;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling call}. */
+@Command(
+        header = "Wire a stream of a libp2p host to stdin and stdout.",
+        description = {
+            "Opens a stream for PROTOCOL; what comes in on stdin goes to the other side, what it says goes to stdout. The"
+                    + " end of stdin ends our half of the stream only: the command ends, with exit code 0, when both sides"
+                    + " have ended theirs, and with 1 when the stream is reset.",
+            "",
+            "Every byte passes as it is, --json or not; only on a terminal are characters that it could obey shown as"
+                    + " escapes."
+        },
+        footer = {
+            "  echo hello | starling call /ip4/127.0.0.1/tcp/4001 /echo/1.0.0",
+            "  starling call /ip4/127.0.0.1/tcp/4001/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq"
+                    + " /echo/1.0.0 < map.png > back.png"
+        })
+public final class CallCommand extends CliCommand {
+    private static final int ID_BYTES_MAX = IdentifyMessage.TEXT_BYTES_MAX;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PEER",
+            converter = PeerAddress.class,
+            description = "The host to call: its address, or with --bootstrap its peer id.")
+    private @Nullable Multiaddr address;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PROTOCOL",
+            description = "The protocol's id, such as /echo/1.0.0.")
+    private @Nullable String protocol;
+
+    @Mixin
+    private final MeetingOptions meeting = new MeetingOptions();
+
+    @Mixin
+    private final HostSettings settings = new HostSettings();
+
+    public CallCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        Multiaddr to = meeting.required(address, this);
+        String id = protocol;
+        if (id == null) {
+            throw usage("for which PROTOCOL? Say its id, such as /echo/1.0.0");
+        }
+        if (id.isEmpty() || id.contains("\n") || id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
+            throw usage(
+                    "PROTOCOL is a line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id + "\"");
+        }
+        OutputStream out = shell().outIsTerminal() ? new TerminalBytes(shell().out()) : shell().out();
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
+            StreamWire wire = new StreamWire(session.stop());
+            session.peer().onConnection(wire::onEvent);
+            Connection connection = MeetingOptions.roomy(
+                    session, console, session.connect(to, settings).connection());
+            Stream stream = session.await("open", () -> connection.open(id));
+            try {
+                wire.run(stream, shell().in(), out);
+            } catch (PeerException | CommandFailed e) {
+                if (!connection.isOpen()) {
+                    giveUp(session.peer(), connection.remote());
+                }
+                throw e;
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    /** Other connections with a peer whose way has gone may lead nowhere, too, and their farewell would be waited for. */
+    private static void giveUp(Peer peer, PeerId lost) {
+        for (HostConnection other : ProtocolHost.of(peer).connections()) {
+            if (other.remote().equals(lost)) {
+                other.loop().execute(() -> other.abort("closed", "the call has failed"));
+            }
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.starling.cli.interop;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.core.Bytes;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.dht.DhtOptions.Mode;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.kad.value.Validator;
+import dev.starling.peer.PeerException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The Kademlia part of libp2p's interoperability tests: one program begins the network, one provides a key and puts a value, and one finds
+ * both.
+ */
+final class InteropKad {
+    private static final String GREETING = "hello from ";
+
+    /** Which of the three. */
+    enum Role {
+        BOOTSTRAP,
+        PROVIDER,
+        QUERIER;
+
+        /** @throws CommandFailed when the variable names none */
+        static Role of(Map<String, String> environment) {
+            String role = environment.getOrDefault("ROLE", "").strip();
+            for (Role known : values()) {
+                if (known.name().toLowerCase(Locale.ROOT).equals(role)) {
+                    return known;
+                }
+            }
+            throw new CommandFailed("ROLE is \"" + role + "\"; the test knows bootstrap, provider and querier");
+        }
+    }
+
+    private final Role role;
+    private final InteropSettings settings;
+    private final HostSession session;
+    private final HostSettings host;
+    private final Console console;
+
+    InteropKad(Role role, InteropSettings settings, HostSession session, HostSettings host, Console console) {
+        this.role = role;
+        this.settings = settings;
+        this.session = session;
+        this.host = host;
+        this.console = console;
+    }
+
+    int run() {
+        InteropRedis begins = new InteropRedis(settings, settings.testKey() + "_bootstrap_addr");
+        InteropRedis done = new InteropRedis(settings, settings.testKey() + "_provider_done");
+        Dht dht = Dht.on(
+                session.peer(),
+                DhtOptions.nearby()
+                        .mode(role == Role.QUERIER ? Mode.CLIENT : Mode.SERVER)
+                        .validator("example", new Anything()));
+        if (role == Role.BOOTSTRAP) {
+            String address =
+                    InteropCommand.published(session.peer().addresses()).toString();
+            console.note("listens at " + address);
+            leave(begins, address);
+            session.stop().await();
+        }
+        Multiaddr first = InteropCommand.address(session.await("redis", begins::get));
+        if (role == Role.QUERIER) {
+            session.await("redis", done::get);
+        }
+        session.connect(first, host);
+        session.await("join", () -> dht.awaitMembers(1, settings.patience()));
+        if (role == Role.QUERIER) {
+            return query(dht);
+        }
+        int keep = session.await("provide", () -> dht.provide(provided()).await(settings.patience()))
+                .size();
+        Bytes greeting = Bytes.utf8(GREETING + "starling");
+        session.await("put", () -> dht.put(value(), greeting).await(settings.patience()));
+        console.note("members that know of it: " + keep);
+        leave(done, "done");
+        session.stop().await();
+        return ExitCode.DONE;
+    }
+
+    private void leave(InteropRedis redis, String value) {
+        session.await("redis", () -> {
+            redis.set(value);
+            return true;
+        });
+    }
+
+    private Bytes provided() {
+        return Bytes.utf8("interop-test-key-" + settings.testKey());
+    }
+
+    private Bytes value() {
+        return Bytes.utf8("/example/data/" + settings.testKey());
+    }
+
+    private int query(Dht dht) {
+        try {
+            int providers = session.await(
+                            "find", () -> dht.providers(provided(), 1).await(settings.patience()))
+                    .size();
+            String value = session.await("get", () -> dht.get(value()).await(settings.patience()))
+                    .text();
+            console.note(providers + " provides it; the value is \"" + value + '"');
+            return value.contains(GREETING) ? told("pass", List.of()) : told("fail", List.of("the value is " + value));
+        } catch (PeerException e) {
+            return told("fail", List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private int told(String status, List<String> errors) {
+        console.result(() -> JsonLine.event("kad-dht").with("status", status).with("errors", errors), () -> {
+            StringBuilder lines = new StringBuilder();
+            errors.forEach(error -> lines.append("error: ").append(error).append('\n'));
+            return lines + "status: " + status;
+        });
+        return errors.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** The test's values are as good as any. */
+    private static final class Anything implements Validator {
+        @Override
+        public void check(Bytes key, Bytes value, long epochMs) {}
+
+        @Override
+        public boolean isBetter(Bytes value, Bytes than) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package dev.starling.cli.netcheck;
+
+import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.TurnServerAddress;
+import dev.starling.cli.address.UdpAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.seed.StunOptions;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.nat.Lifetime;
+import dev.starling.nat.NatReport;
+import dev.starling.stun.LifetimeMachine;
+import dev.starling.stun.NatCheckMachine;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+
+/** {@code starling netcheck}. */
+@Command(
+        header = "Find out what the NAT in front of this machine does.",
+        description = {
+            "Asks reflectors where datagrams come from (STUN), and says what that means for connecting. Starling runs no"
+                    + " public ones: name seeds that run with --stun, or other STUN servers that you may use. Of three or"
+                    + " more, one may be dead or lie; those with two addresses can test most.",
+            "",
+            "With --json one line {\"event\":\"netcheck\",\"kind\",\"confidence\",\"udp\",\"mapping\",\"filtering\","
+                    + "\"allocation\",\"hairpin\",\"addresses\",\"portMapping\",\"asked\",\"answered\"}, with --turn also \"turn\"."
+        },
+        footer = {
+            "  starling netcheck --bootstrap /ip4/192.0.2.7/tcp/9001",
+            "  starling netcheck --reflector 192.0.2.7:3478 --reflector 198.51.100.7:3478 --reflector 203.0.113.7:3478",
+            "  starling netcheck --reflector stun.example.org:3478 --lifetime --json"
+        })
+public final class NetcheckCommand extends CliCommand {
+    @Option(
+            names = "--reflector",
+            paramLabel = "HOST:PORT",
+            order = 10,
+            converter = Reflector.class,
+            description = "A STUN server to ask; the port is 3478 unless named; may be repeated.")
+    private List<UdpAddress> reflectors = new ArrayList<>();
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            order = 10,
+            converter = StreamAddress.class,
+            description = "A 'starling seed --relay' to ask, by the address that hosts begin with; may be repeated.")
+    private List<Multiaddr> seeds = new ArrayList<>();
+
+    @Option(
+            names = "--lifetime",
+            order = 11,
+            description = "Also measure how long a mapping lives while nothing passes it; takes two minutes.")
+    private boolean lifetime;
+
+    @Option(
+            names = "--router",
+            order = 12,
+            description =
+                    "Ask the router to open a port by PCP, NAT-PMP or UPnP, and shut it again; needs no reflector.")
+    private boolean router;
+
+    @Option(
+            names = "--turn",
+            paramLabel = "NAME:PASSWORD@HOST:PORT",
+            order = 13,
+            converter = TurnServerAddress.Converter.class,
+            description = "Also try whether this TURN server lends an address and carries datagrams.")
+    private @Nullable TurnServerAddress turn;
+
+    /** For picocli. */
+    static final class Reflector implements ITypeConverter<UdpAddress> {
+        @Override
+        public UdpAddress convert(String text) {
+            String whole = text.strip() + ":" + StunOptions.PORT;
+            return new UdpAddress.Converter()
+                    .convert(!UdpAddress.isAddress(text) && UdpAddress.isAddress(whole) ? whole : text);
+        }
+    }
+
+    public NetcheckCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        if (router && !lifetime && reflectors.isEmpty() && seeds.isEmpty() && turn == null) {
+            return routerAlone(console);
+        }
+        List<Endpoint> endpoints = whomToAsk(console);
+        try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
+            NatReport report =
+                    session.ask(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
+            if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
+                List<Endpoint> named = session.reflectorsOf(seeds);
+                if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
+                    throw new CommandFailed(
+                            "the seed answers over TCP, and names no port for STUN: either it runs without"
+                                    + " --stun, or UDP is blocked here. Ask one that runs with --all");
+                }
+                if (Collections.disjoint(named, endpoints)) {
+                    endpoints = named;
+                    report = session.ask(
+                            new NatCheckMachine(named, shell().worlds().ownAddresses()));
+                }
+            } else if (!report.udp()
+                    && !session.reachesByTcp(
+                            endpoints.stream()
+                                    .map(at -> Multiaddr.of(at, "tcp"))
+                                    .toList(),
+                            /* stun= */ true)) {
+                throw new CommandFailed("no answer from "
+                        + String.join(
+                                ", ", endpoints.stream().map(Endpoint::toString).toList())
+                        + ", neither over UDP nor over TCP. Do STUN servers run there, and does the network let UDP out?"
+                        + " A seed answers at port 3478, and --bootstrap with its address tells the two apart");
+            }
+            Optional<Lifetime> lives = Optional.empty();
+            if (lifetime && report.udp()) {
+                console.note("measuring how long mappings live; this takes two minutes");
+                lives = session.ask(new LifetimeMachine(endpoints));
+            }
+            NetcheckLines lines = new NetcheckLines(
+                    report,
+                    lifetime,
+                    lives,
+                    router ? session.asksRouter() : NetcheckLines.UNKNOWN,
+                    Optional.ofNullable(turn).map(session::triesTurn));
+            console.result(lines::json, () -> lines.text(console.paint()));
+            lines.turn()
+                    .map(TurnTrial.Result::problem)
+                    .filter(why -> !why.isEmpty())
+                    .ifPresent(why -> {
+                        throw new CommandFailed("the TURN server does not work: " + why);
+                    });
+            return ExitCode.DONE;
+        }
+    }
+
+    private int routerAlone(Console console) {
+        try (NetcheckSession session = NetcheckSession.open(shell(), List.of())) {
+            String portMapping = session.asksRouter();
+            console.result(
+                    () -> NetcheckLines.jsonOfRouter(portMapping),
+                    () -> NetcheckLines.textOfRouter(portMapping, console.paint()));
+            return ExitCode.DONE;
+        }
+    }
+
+    private List<Endpoint> whomToAsk(Console console) {
+        seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
+        if (reflectors.isEmpty() && turn != null) {
+            // It tells where datagrams come from, too.
+            reflectors.add(turn.at());
+        }
+        if (reflectors.isEmpty()) {
+            throw usage(
+                    "whom to ask? Starling runs no public reflectors. Say --reflector HOST:PORT, best three times or"
+                            + " more: seeds that run with --stun, or other STUN servers that you may use; or --bootstrap, as to a host");
+        }
+        List<Endpoint> endpoints = endpoints(console);
+        if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
+            throw usage("at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are asked, not " + endpoints.size());
+        }
+        if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
+            throw usage("some reflectors have IPv4 addresses and others IPv6 ones; ask them in two runs");
+        }
+        return endpoints;
+    }
+
+    private UdpAddress reflectorOf(Multiaddr seed) {
+        String place = Multiaddr.of(seed.components().subList(0, 1)) + "/udp/" + StunOptions.PORT;
+        if (!UdpAddress.isAddress(place)) {
+            throw usage(
+                    "--bootstrap begins with the IP address or the name of one seed, as /ip4/192.0.2.7/tcp/9001, not "
+                            + seed);
+        }
+        return UdpAddress.parse(place);
+    }
+
+    /** One whose name is not known does not keep the others from being asked. */
+    private List<Endpoint> endpoints(Console console) {
+        List<Endpoint> found = new ArrayList<>();
+        for (UdpAddress reflector : reflectors) {
+            try {
+                found.add(reflector.endpoint(shell().worlds()));
+            } catch (CommandFailed unknown) {
+                if (reflectors.size() == 1) {
+                    throw unknown;
+                }
+                console.note(String.valueOf(unknown.getMessage()));
+            }
+        }
+        if (found.isEmpty()) {
+            throw new CommandFailed("none of the reflectors' names has an address; check the network");
+        }
+        if (found.stream().anyMatch(endpoint -> endpoint.port() == 0)) {
+            throw usage("a reflector has a port, such as 3478, and not 0");
+        }
+        return found.stream().distinct().toList();
+    }
+}

@@ -1,0 +1,236 @@
+package dev.starling.cli.netcheck;
+
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Paint;
+import dev.starling.core.IpAddress;
+import dev.starling.nat.Allocation;
+import dev.starling.nat.Filtering;
+import dev.starling.nat.Kind;
+import dev.starling.nat.Lifetime;
+import dev.starling.nat.Mapping;
+import dev.starling.nat.NatReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What a check has found out, for people and for programs.
+ *
+ * @param measured whether the lifetime of mappings was asked for
+ * @param portMapping whether the router opens ports when it is asked
+ * @param turn what came of trying a TURN server
+ */
+record NetcheckLines(
+        NatReport report,
+        boolean measured,
+        Optional<Lifetime> lifetime,
+        String portMapping,
+        Optional<TurnTrial.Result> turn) {
+    static final String UNKNOWN = "unknown";
+
+    JsonLine json() {
+        JsonLine line = JsonLine.event("netcheck")
+                .with("kind", report.kind().word())
+                .with("confidence", word(report.confidence()))
+                .with("udp", report.udp())
+                .with("mapping", report.mapping().map(NetcheckLines::word).orElse(UNKNOWN))
+                .with("filtering", filtering().map(NetcheckLines::word).orElse(UNKNOWN))
+                .with("allocation", report.allocation().map(NetcheckLines::word).orElse(UNKNOWN));
+        report.allocation().ifPresent(allocation -> numbers(line, allocation));
+        if (report.hairpin().isPresent()) {
+            line.with("hairpin", report.hairpin().get());
+        } else {
+            line.withNull("hairpin");
+        }
+        line.with("addresses", addresses())
+                .with("portMapping", portMapping)
+                .with("asked", report.asked())
+                .with("answered", report.answered());
+        turn.ifPresent(result -> result.json(line));
+        if (measured) {
+            seconds(line, "lifetimeAtLeastS", lifetime.map(Lifetime::atLeast));
+            seconds(line, "lifetimeLessThanS", lifetime.flatMap(Lifetime::lessThan));
+        }
+        return line;
+    }
+
+    /** Where nobody but the router was asked: the same fields. */
+    static JsonLine jsonOfRouter(String portMapping) {
+        return JsonLine.event("netcheck")
+                .with("kind", UNKNOWN)
+                .with("confidence", word(NatReport.Confidence.LOW))
+                .withNull("udp")
+                .with("mapping", UNKNOWN)
+                .with("filtering", UNKNOWN)
+                .with("allocation", UNKNOWN)
+                .withNull("hairpin")
+                .with("addresses", List.<String>of())
+                .with("portMapping", portMapping)
+                .with("asked", 0)
+                .with("answered", 0);
+    }
+
+    static String textOfRouter(String portMapping, Paint paint) {
+        return "port mapping       " + portMapping + "\n"
+                + paint.faint("Only the router was asked; --reflector or --bootstrap tell the kind of NAT.");
+    }
+
+    /** A reflector with one address answers from another port, and never as a stranger. */
+    private boolean strangersUntried() {
+        return report.confidence() == NatReport.Confidence.LOW
+                && report.filtering().equals(Optional.of(Filtering.ADDRESS_DEPENDENT));
+    }
+
+    private Optional<Filtering> filtering() {
+        return strangersUntried() ? Optional.empty() : report.filtering();
+    }
+
+    private String meaning() {
+        if (report.kind() == Kind.ARC && strangersUntried()) {
+            return "Or one that lets everybody in (full). Direct connections work with everybody when both sides begin at the same moment.";
+        }
+        return meaning(report.kind());
+    }
+
+    private static void numbers(JsonLine line, Allocation allocation) {
+        switch (allocation) {
+            case Allocation.Block(int low, int high) -> line.with("ports", new double[] {low, high});
+            case Allocation.Sequential(int step) -> line.with("step", step);
+            case Allocation.Preserved preserved -> {}
+            case Allocation.Random random -> {}
+        }
+    }
+
+    private static void seconds(JsonLine line, String name, Optional<Duration> time) {
+        if (time.isPresent()) {
+            line.with(name, time.get().toSeconds());
+        } else {
+            line.withNull(name);
+        }
+    }
+
+    private List<String> addresses() {
+        return report.addresses().stream().map(IpAddress::toString).toList();
+    }
+
+    private static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static String word(Allocation allocation) {
+        return switch (allocation) {
+            case Allocation.Preserved preserved -> "preserved";
+            case Allocation.Sequential sequential -> "sequential";
+            case Allocation.Block block -> "block";
+            case Allocation.Random random -> "random";
+        };
+    }
+
+    String text(Paint paint) {
+        List<String> lines = new ArrayList<>();
+        boolean near = report.kind() == Kind.OPEN
+                && report.addresses().stream().allMatch(ip -> ip.isPrivate() || ip.isLoopback());
+        lines.add(paint.strong((near ? "No NAT on the way to the reflectors" : name(report.kind())) + " ("
+                + report.kind().word() + ")"));
+        lines.add(near ? "They are in the same network: ask some on the internet, too." : meaning());
+        lines.add("");
+        if (report.udp()) {
+            lines.add("seen from outside  " + String.join(", ", addresses()));
+            lines.add("outer endpoint     "
+                    + report.mapping().map(NetcheckLines::said).orElse(UNKNOWN));
+            lines.add("lets in            "
+                    + filtering()
+                            .map(NetcheckLines::said)
+                            .orElse(
+                                    strangersUntried()
+                                            ? "other ports of addresses that were sent to; of strangers it is not known"
+                                            : "unknown: no reflector could test it"));
+            lines.add("outer ports        "
+                    + report.allocation().map(NetcheckLines::said).orElse(UNKNOWN));
+            lines.add("hairpin            "
+                    + report.hairpin()
+                            .map(turns -> turns ? "yes: machines behind it meet at its outer address" : "no")
+                            .orElse(UNKNOWN));
+        }
+        lines.add("port mapping       "
+                + (portMapping.equals(UNKNOWN) ? "unknown: the router was not asked (--router)" : portMapping));
+        turn.ifPresent(result -> lines.add("TURN server        " + result.text()));
+        if (measured) {
+            lines.add("idle mappings live "
+                    + lifetime.map(NetcheckLines::said).orElse("unknown: no reflector could test it"));
+        }
+        lines.add("reflectors         " + report.answered() + " of " + report.asked() + " answered; confidence "
+                + word(report.confidence()));
+        if (report.confidence() != NatReport.Confidence.HIGH) {
+            lines.add(paint.faint("Three reflectors or more, with two addresses each, make it surer."));
+        }
+        return String.join("\n", lines);
+    }
+
+    private static String name(Kind kind) {
+        return switch (kind) {
+            case OPEN -> "No NAT: a public address";
+            case FULL -> "A NAT that lets everybody in: full cone";
+            case ARC -> "A NAT of the address-restricted kind";
+            case PRC, PRCH, PRCR -> "A NAT of the port-restricted kind, as most home routers";
+            case CGNEIM -> "A carrier's NAT of the port-restricted kind";
+            case SYM -> "A symmetric NAT, with ports at random";
+            case SYMBLK -> "A symmetric NAT, with a block of ports";
+            case SYMSEQ -> "A symmetric NAT, with one port after another";
+            case ADM -> "A symmetric NAT, with a port for each remote address";
+            case FW6 -> "No NAT, but a firewall";
+            case TCPONLY -> "No UDP: only TCP gets through";
+        };
+    }
+
+    private static String meaning(Kind kind) {
+        return switch (kind) {
+            case OPEN -> "Everybody can connect to this machine.";
+            case FULL -> "Others connect to this machine directly, once they know its outer endpoint.";
+            case ARC ->
+                "Strangers do not get in, but direct connections work with everybody when both sides begin at the same moment.";
+            case PRC, PRCH, PRCR, CGNEIM, FW6 ->
+                "Direct connections work when both sides begin at the same moment; with peers behind symmetric NATs they may"
+                        + " take\nhundreds of datagrams, or a relay.";
+            case SYM, SYMBLK, SYMSEQ, ADM ->
+                "Direct connections work with public peers and behind lenient NATs; others take hundreds of datagrams, or a"
+                        + " relay.";
+            case TCPONLY ->
+                "Connections over TCP work with public peers, and with most at home when both sides begin at the same moment;\nthose behind symmetric NATs are reached through a relay.";
+        };
+    }
+
+    private static String said(Mapping mapping) {
+        return switch (mapping) {
+            case ENDPOINT_INDEPENDENT -> "the same for all destinations";
+            case ADDRESS_DEPENDENT -> "another one for each remote address";
+            case ADDRESS_AND_PORT_DEPENDENT -> "another one for each destination";
+        };
+    }
+
+    private static String said(Filtering filtering) {
+        return switch (filtering) {
+            case ENDPOINT_INDEPENDENT -> "everybody";
+            case ADDRESS_DEPENDENT -> "addresses that were sent to";
+            case ADDRESS_AND_PORT_DEPENDENT -> "only addresses and ports that were sent to";
+        };
+    }
+
+    private static String said(Allocation allocation) {
+        return switch (allocation) {
+            case Allocation.Preserved preserved -> "those of this machine";
+            case Allocation.Sequential(int step) -> "one after another, in steps of " + step;
+            case Allocation.Block(int low, int high) -> "at random between about " + low + " and " + high;
+            case Allocation.Random random -> "at random";
+        };
+    }
+
+    private static String said(Lifetime lifetime) {
+        return "at least " + lifetime.atLeast().toSeconds() + " s"
+                + lifetime.lessThan()
+                        .map(time -> ", less than " + time.toSeconds() + " s")
+                        .orElse("");
+    }
+}

@@ -1,0 +1,216 @@
+package dev.starling.cli.netcheck;
+
+import dev.starling.cli.address.TurnServerAddress;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Machine;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.reach.Reach;
+import dev.starling.stun.NatCheckMachine;
+import dev.starling.stun.StunCodec;
+import dev.starling.stun.StunMessage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One check's sockets, and waiting that Ctrl-C ends. */
+final class NetcheckSession implements AutoCloseable {
+    private static final Duration SLICE = Duration.ofMillis(50);
+    private static final Duration TCP_MOST = Duration.ofSeconds(3);
+    private static final Duration ASKING_MOST = Duration.ofSeconds(10);
+    private static final Duration ROUTER_LEASE = Duration.ofMinutes(2);
+    private static final Duration ROUTER_MOST = Duration.ofSeconds(12);
+    private static final String MAPPED_BY = "host.mapped-by-";
+    private static final int DATAGRAM_BYTES_MAX = 2048;
+
+    private final Stop stop;
+    private final Worlds worlds;
+    private final World world;
+    private final List<Endpoint> reflectors;
+
+    private NetcheckSession(Stop stop, Worlds worlds, World world, List<Endpoint> reflectors) {
+        this.stop = stop;
+        this.worlds = worlds;
+        this.world = world;
+        this.reflectors = reflectors;
+    }
+
+    static NetcheckSession open(Shell shell, List<Endpoint> reflectors) {
+        Stop stop = new Stop();
+        shell.worlds().signalsTo(stop);
+        World world = shell.worlds().open(problem -> stop.because(new CommandFailed(problem)));
+        return new NetcheckSession(stop, shell.worlds(), world, reflectors);
+    }
+
+    /** Runs a machine that tells one thing. */
+    <E> E ask(Machine<DatagramInput<Void>, DatagramOutput<E>> machine) {
+        Pending<E> told = world.pending();
+        boolean v4 = reflectors.getFirst().ip().v4();
+        Endpoint any = Endpoint.parse(v4 ? "0.0.0.0:0" : "[::]:0");
+        try (DatagramDriver datagrams = world.datagrams()) {
+            DatagramRun<Void> run = datagrams.open(new DatagramJob<>(
+                    "netcheck",
+                    machine,
+                    List.of(any),
+                    DATAGRAM_BYTES_MAX,
+                    told::complete,
+                    broken -> stop.because(new IllegalStateException(broken))));
+            run.begin();
+            while (true) {
+                stop.check();
+                Optional<E> value = told.await(SLICE);
+                if (value.isPresent()) {
+                    return value.get();
+                }
+            }
+        }
+    }
+
+    /**
+     * Whether one of these takes a connection: then it runs, and only UDP is held up. One that refuses it may not run at all.
+     *
+     * @param stun whether it has to be a STUN server: who says something else when it is asked does not count
+     */
+    boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
+        List<Knock> knocks = new ArrayList<>();
+        try (LinkDriver links = world.links()) {
+            for (Multiaddr server : servers) {
+                Knock knock = new Knock(stun);
+                knocks.add(knock);
+                links.dial(
+                        server.withoutPeerId().orElse(server), knock::opened, (code, reason) -> knock.verdict = false);
+            }
+            Duration until = world.elapsed().plus(TCP_MOST);
+            while (knocks.stream().noneMatch(Knock::isRight)
+                    && knocks.stream().anyMatch(knock -> knock.verdict == null)
+                    && world.elapsed().compareTo(until) < 0) {
+                stop.check();
+                world.sleep(SLICE);
+            }
+            return knocks.stream().anyMatch(Knock::isRight);
+        }
+    }
+
+    /** Where these seeds say that they answer STUN: every relay does, at ports of its own. Empty where none says it in time. */
+    List<Endpoint> reflectorsOf(List<Multiaddr> seeds) {
+        try (Peer peer = world.peer(options -> {
+            options.srp(false).listenByDefault(false);
+            seeds.forEach(seed -> options.bootstrap(seed.toString()));
+        })) {
+            Duration until = world.elapsed().plus(ASKING_MOST);
+            while (Reach.reflectors(peer).isEmpty() && world.elapsed().compareTo(until) < 0) {
+                stop.check();
+                world.sleep(SLICE);
+            }
+            return Reach.reflectors(peer).stream()
+                    .limit(NatCheckMachine.REFLECTORS_MAX)
+                    .toList();
+        }
+    }
+
+    /** By which protocol the router opens a port when it is asked, and shuts it again; {@code none} where it does not. */
+    String asksRouter() {
+        Pending<String> told = world.pending();
+        try (Peer peer = world.peer(options -> options.srp(false)
+                .listen("/ip4/0.0.0.0/tcp/0")
+                .mapPorts(ROUTER_LEASE)
+                .onPortMapping(told::complete))) {
+            Duration until = world.elapsed().plus(ROUTER_MOST);
+            while (told.await(SLICE).isEmpty() && world.elapsed().compareTo(until) < 0) {
+                stop.check();
+            }
+            return peer.status().counters().keySet().stream()
+                    .filter(name -> name.startsWith(MAPPED_BY))
+                    .map(name -> name.substring(MAPPED_BY.length()))
+                    .findFirst()
+                    .orElse("none");
+        }
+    }
+
+    TurnTrial.Result triesTurn(TurnServerAddress server) {
+        return TurnTrial.of(world, server.at().endpoint(worlds), server.user(), server.password(), stop::check);
+    }
+
+    /** A connection that serves by being there, and by what is said first on it. */
+    private static final class Knock implements LinkHandler {
+        /** Not every STUN server answers over TCP. */
+        private static final long SILENCE_NS = 2_000_000_000L;
+
+        private final boolean stun;
+        private volatile @Nullable Boolean verdict;
+
+        Knock(boolean stun) {
+            this.stun = stun;
+        }
+
+        LinkHandler opened(Link link) {
+            LinkLoop loop = link.loop();
+            if (stun) {
+                loop.execute(() -> {
+                    link.write(ByteBuffer.wrap(StunCodec.encode(StunMessage.binding(loop.random()))));
+                    link.flush();
+                });
+            }
+            loop.timer(() -> decide(true)).at(loop.nowNs() + (stun ? SILENCE_NS : 0));
+            return this;
+        }
+
+        boolean isRight() {
+            return Boolean.TRUE.equals(verdict);
+        }
+
+        private void decide(boolean right) {
+            if (verdict == null) {
+                verdict = right;
+            }
+        }
+
+        /** Answers of STUN begin with a 1. */
+        @Override
+        public void received(ByteBuffer data) {
+            if (data.hasRemaining()) {
+                decide(!stun || data.get() == 1);
+            }
+            data.position(data.limit());
+        }
+
+        @Override
+        public void pause() {}
+
+        @Override
+        public void sent(int bytes) {}
+
+        @Override
+        public void ended() {
+            decide(!stun);
+        }
+
+        @Override
+        public void closed(String code, String reason) {
+            decide(!stun);
+        }
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}

@@ -1,0 +1,111 @@
+package dev.starling.cli.netcheck;
+
+import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.turn.TurnClientMachine;
+import dev.starling.turn.TurnClientMachine.Command;
+import dev.starling.turn.TurnClientMachine.Event;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Whether a TURN server lends an address, and carries a datagram that is sent from there to itself. */
+final class TurnTrial {
+    /**
+     * What came of it.
+     *
+     * @param relayed the address that was lent; empty where there was none
+     * @param tookMs from the first request to the datagram
+     * @param problem why it does not work; empty when it does
+     * @param warning why it may not work for others; empty if no reason is known
+     */
+    record Result(Optional<Endpoint> relayed, long tookMs, String problem, String warning) {
+        void json(JsonLine line) {
+            line.within("turn", turn -> {
+                turn.with("works", problem.isEmpty());
+                relayed.ifPresent(at -> turn.with("relayed", at.toString()));
+                if (problem.isEmpty()) {
+                    turn.with("ms", tookMs);
+                } else {
+                    turn.with("error", problem);
+                }
+                if (!warning.isEmpty()) {
+                    turn.with("warning", warning);
+                }
+            });
+        }
+
+        String text() {
+            return problem.isEmpty()
+                    ? "allocated " + relayed.map(Endpoint::toString).orElse("") + ", and carried a datagram after "
+                            + tookMs + " ms" + (warning.isEmpty() ? "" : "; warning: " + warning)
+                    : "does not work: " + problem;
+        }
+    }
+
+    /** A server may be slow, and the first datagram lost. */
+    private static final Duration MOST = Duration.ofSeconds(10);
+
+    private static final Duration SLICE = Duration.ofMillis(50);
+    private static final int DATAGRAM_BYTES_MAX = 2048;
+
+    private TurnTrial() {}
+
+    /** @param check throws when the user wants an end */
+    static Result of(World world, Endpoint server, String user, String password, Runnable check) {
+        Duration begun = world.elapsed();
+        Pending<Endpoint> lent = world.pending();
+        Pending<String> problem = world.pending();
+        try (DatagramDriver datagrams = world.datagrams()) {
+            DatagramRun<Command> run = datagrams.open(new DatagramJob<Command, Event>(
+                    "turn",
+                    new TurnClientMachine(server, user, password),
+                    List.of(Endpoint.parse(server.ip().v4() ? "0.0.0.0:0" : "[::]:0")),
+                    DATAGRAM_BYTES_MAX,
+                    event -> {
+                        switch (event) {
+                            case Event.Borrowed(Endpoint at, Endpoint seen) -> lent.complete(at);
+                            case Event.Came came -> problem.complete("");
+                            case Event.Refused(Endpoint peer, int code, String reason) ->
+                                problem.complete("it carries nothing to " + peer + ": " + reason);
+                            case Event.Ended(int code, String reason) -> problem.complete(reason);
+                        }
+                    },
+                    broken -> problem.complete(String.valueOf(broken))));
+            run.begin();
+            Optional<Endpoint> relayed = Optional.empty();
+            Optional<String> told = Optional.empty();
+            while (told.isEmpty() && world.elapsed().minus(begun).compareTo(MOST) < 0) {
+                check.run();
+                if (relayed.isEmpty()) {
+                    relayed = lent.await(SLICE);
+                    relayed.ifPresent(at -> run.command(new Command.Send(at, new byte[] {1})));
+                }
+                told = problem.await(relayed.isEmpty() ? Duration.ZERO : SLICE);
+            }
+            long tookMs = world.elapsed().minus(begun).toMillis();
+            run.command(new Command.Leave());
+            String missing = relayed.isPresent() ? "nothing came through it" : server + " does not answer";
+            return new Result(
+                    relayed,
+                    tookMs,
+                    told.orElse(missing),
+                    relayed.map(at -> warning(server, at)).orElse(""));
+        }
+    }
+
+    /** The test datagram never leaves the server, so it also passes through an address that nobody else can reach. */
+    static String warning(Endpoint server, Endpoint relayed) {
+        return Scope.of(relayed.ip()).compareTo(Scope.of(server.ip())) > 0
+                ? "the relayed address " + relayed.ip()
+                        + " is not reachable from outside the server's network; start a seed with --announce "
+                        + server.ip()
+                : "";
+    }
+}

@@ -1,0 +1,64 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Peer;
+import dev.starling.text.Texts;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The public address of a seed that does not have it on an interface, such as a cloud machine behind a 1:1 NAT. */
+final class AnnounceOption {
+    private static final Pattern DNS_NAME = Pattern.compile("(?=.*\\p{L})[\\p{L}\\p{N}._-]+");
+
+    @Option(
+            names = "--announce",
+            paramLabel = "HOST",
+            order = 11,
+            description =
+                    "The public IP address or name for all services, if a NAT maps it to this machine with the same ports.")
+    private @Nullable String host;
+
+    AnnounceOption() {}
+
+    /** The announced address. A name is resolved once, because TURN and the Stream Relay Protocol carry only IP addresses. */
+    Optional<IpAddress> address(CliCommand command) {
+        if (host == null) {
+            return Optional.empty();
+        }
+        String text = Texts.pasted(host);
+        if (DNS_NAME.matcher(text).matches()) {
+            return Optional.of(command.shell()
+                    .worlds()
+                    .lookUp(text)
+                    .orElseThrow(() -> new CommandFailed("--announce: cannot resolve the name \"" + text + "\"")));
+        }
+        IpAddress ip;
+        try {
+            ip = IpAddress.parse(text.replaceFirst("^\\[(.*)]$", "$1"));
+        } catch (IllegalArgumentException invalid) {
+            throw command.usage("--announce takes an IP address or a name without a port, not \"" + host + "\"");
+        }
+        if (ip.isAny() || ip.isMulticastOrReserved()) {
+            throw command.usage("--announce takes the address that others use, not \"" + host + "\"");
+        }
+        return Optional.of(ip);
+    }
+
+    /** The libp2p listeners of a peer at the announced address, without the peer id. */
+    static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
+        return peer.addresses().stream()
+                .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
+                .flatMap(address -> address.endpoint().stream())
+                .map(bound -> Multiaddr.of(new Endpoint(announced, bound.port()), "tcp"))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerOptions;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.rendezvous.RendezvousLimits;
+import dev.starling.swarm.SwarmConfig;
+import dev.starling.topics.RendezvousPoint;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What a seed carries for libp2p hosts that nobody can dial. */
+final class RelayOptions {
+    /** At once; each takes some 50 KiB. */
+    private static final int PEERS = 4096;
+    /** Behind one address: an office, a school. */
+    private static final int PEERS_OF_IP = 512;
+
+    private static final int CIRCUITS = 4096;
+    private static final int CIRCUITS_OF_PEER = 64;
+    private static final long HOUR_SECONDS = 3600;
+    private static final long RATE = 1 << 20;
+
+    @Option(
+            names = "--relay",
+            order = 20,
+            description =
+                    "Also relay libp2p connections to hosts behind NATs (circuit relay v2), on the TCP port of the"
+                            + " same number, and bring those together who are in the same topic. Others give the address"
+                            + " that is printed to --bootstrap.")
+    private boolean relay;
+
+    @Option(
+            names = "--relay-rate",
+            paramLabel = "BYTES",
+            order = 21,
+            converter = ByteSize.class,
+            description = "How much --relay, --turn and --transit carry for one user in a second. Default: 1MiB.")
+    private @Nullable Long rate;
+
+    RelayOptions() {}
+
+    /** Refuses what picocli cannot know to be wrong. */
+    void check(CliCommand command, boolean turn) {
+        if (rate != null && !relay && !turn) {
+            throw command.usage("--relay-rate goes with --relay, --turn or --transit");
+        }
+        if (rate != null && (rate < 1024 || rate > 1L << 32)) {
+            throw command.usage("--relay-rate is 1KiB to 4GiB a second, not " + rate);
+        }
+    }
+
+    boolean wanted() {
+        return relay;
+    }
+
+    void want() {
+        relay = true;
+    }
+
+    long bytesPerSecond() {
+        return rate == null ? RATE : rate;
+    }
+
+    /** @param stun where STUN is answered; nowhere for an empty list */
+    void apply(PeerOptions options, Endpoint listen, List<Endpoint> stun) {
+        if (relay) {
+            options.listen(Multiaddr.of(listen, "tcp").toString())
+                    .swarm(before -> SwarmConfig.ofMany(PEERS))
+                    .protocol(new RelayService(
+                            new RelayLimits(
+                                    HOUR_SECONDS,
+                                    PEERS,
+                                    PEERS_OF_IP,
+                                    CIRCUITS,
+                                    CIRCUITS_OF_PEER,
+                                    CircuitLimit.NONE,
+                                    bytesPerSecond()),
+                            ports(stun)))
+                    .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
+        }
+    }
+
+    /** Those of the first address; none where the system chooses them. */
+    private static List<Integer> ports(List<Endpoint> stun) {
+        List<Integer> ports = stun.stream().limit(2).map(Endpoint::port).toList();
+        return ports.contains(0) ? List.of() : ports;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.address.UdpAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.session.DhtMode;
+import dev.starling.cli.session.NetworkOptions;
+import dev.starling.cli.session.PeerSession;
+import dev.starling.cli.session.PeerStatusLine;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.stun.StunServerMachine;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code starling seed}. */
+@Command(
+        header = "Run a seed: a publicly reachable peer that others begin with.",
+        description = {
+            "A seed belongs to no group. It tells others how their NAT maps them, introduces them to each other and keeps"
+                    + " and relays their packets, sealed. A network should have at least two: with one, peers cannot"
+                    + " tell every kind of NAT apart.",
+            "",
+            "Runs until Ctrl-C or SIGTERM. With --json the first line is"
+                    + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
+                    + " \"relay\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
+                    + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}."
+        },
+        footer = {
+            "  starling seed --listen 127.0.0.1:9001",
+            "  starling seed --listen 0.0.0.0:9001 --state /var/lib/starling/seed --bootstrap 192.0.2.7:9001",
+            "  starling seed --listen 192.0.2.8:9001 --state /var/lib/starling/seed --all",
+            "  starling seed --listen 0.0.0.0:9001 --announce 192.0.2.8 --all"
+        })
+public final class SeedCommand extends CliCommand {
+    private static final String LISTEN = "127.0.0.1:9001";
+
+    @Mixin
+    private final NetworkOptions network = new NetworkOptions();
+
+    @Mixin
+    private final AnnounceOption announce = new AnnounceOption();
+
+    @Mixin
+    private final RelayOptions relay = new RelayOptions();
+
+    @Mixin
+    private final StunOptions stun = new StunOptions();
+
+    @Mixin
+    private final TurnOptions turn = new TurnOptions();
+
+    @Mixin
+    private final WormholeOptions wormhole = new WormholeOptions();
+
+    @Option(
+            names = "--all",
+            order = 26,
+            description =
+                    "All that a public node can do for others: --relay --stun --turn --mailbox --transit, and a member of the Kademlia network.")
+    private boolean all;
+
+    public SeedCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        network.check(this);
+        relay.check(this, turn.wanted(all) || wormhole.relays());
+        wormhole.check(this);
+        turn.check(this, all);
+        if (all) {
+            relay.want();
+            wormhole.want();
+        }
+        Endpoint listen =
+                (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
+        List<Endpoint> reflecting = stun.sockets(this, listen, turn.wanted(all));
+        Optional<IpAddress> announced = announce.address(this);
+        try (PeerSession session = open(console, listen, reflecting)) {
+            if (announced.isPresent() && relay.wanted()) {
+                ProtocolHost.of(session.peer())
+                        .reachedAt("announced", AnnounceOption.listeners(session.peer(), announced.get()));
+            }
+            if (all) {
+                IpAddress ip = announced.orElse(listen.ip());
+                DhtMode.SERVER.join(session.peer(), ip.isLoopback() || ip.isPrivate());
+            }
+            Optional<TurnOptions.Ready> lending = turn.wanted(all)
+                    ? Optional.of(turn.ready(
+                            this,
+                            reflecting.getFirst(),
+                            announced,
+                            ProtocolHost.of(session.peer()).identity(),
+                            relay.bytesPerSecond()))
+                    : Optional.empty();
+            List<Endpoint> reflectors = lending.isPresent()
+                    ? StunOptions.serve(session, reflecting, lending.get().machine())
+                    : StunOptions.serve(session, reflecting, new StunServerMachine(StunServerMachine.Config.DEFAULT));
+            List<Endpoint> reachable = SeedLines.reachable(session.peer(), announced, shell().worlds());
+            WormholeOptions.Serving files =
+                    wormhole.serve(this, session, listen, reachable.getFirst(), relay.bytesPerSecond());
+            SeedLines lines =
+                    new SeedLines(session.peer(), relay.wanted(), reflectors, lending, files, announced, reachable);
+            PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
+            Worlds.Answering answering = shell().worlds().answer(shell().environment(), network.state, status::text);
+            try {
+                console.result(lines::json, () -> lines.text(console.paint()));
+                if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {
+                    console.note(
+                            "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
+                                    + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
+                }
+                session.stop().await();
+            } finally {
+                answering.close();
+                files.close();
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    private PeerSession open(Console console, Endpoint listen, List<Endpoint> reflecting) {
+        try {
+            return PeerSession.serving(shell(), console, network, listen, options -> {
+                options.indexed(true);
+                relay.apply(options, listen, reflecting);
+            });
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.CANNOT_BIND
+                    && Scope.of(listen.ip()) == Scope.INTERNET
+                    && !shell().worlds().ownAddresses().contains(listen.ip())) {
+                throw new CommandFailed(e.getMessage() + "; if a NAT maps this address to the machine, use --listen "
+                        + (listen.ip().v4() ? "0.0.0.0:" : "[::]:") + listen.port() + " --announce " + listen.ip());
+            }
+            throw e;
+        }
+    }
+}

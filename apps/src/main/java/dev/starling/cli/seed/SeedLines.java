@@ -1,0 +1,107 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where a seed does what for others, for people and for programs.
+ *
+ * @param reflectors the sockets that answer STUN; empty for none
+ * @param lending what lends addresses
+ * @param files what helps those who send files
+ * @param announced the address of {@code --announce}
+ * @param reachable the seed's addresses for others, best first
+ */
+record SeedLines(
+        Peer peer,
+        boolean relays,
+        List<Endpoint> reflectors,
+        Optional<TurnOptions.Ready> lending,
+        WormholeOptions.Serving files,
+        Optional<IpAddress> announced,
+        List<Endpoint> reachable) {
+    JsonLine json() {
+        Endpoint bound = peer.localEndpoint();
+        JsonLine line = JsonLine.event("listening")
+                .with("address", bound.ip().toString())
+                .with("port", bound.port())
+                .with("peerId", peer.id().hex())
+                .with("libp2pPeerId", peer.peerId().toString())
+                .with(
+                        "addrs",
+                        reachable.stream()
+                                .map(each -> Multiaddr.of(each, "udp").toString())
+                                .toList());
+        if (relays) {
+            line.with("relay", addresses());
+        }
+        if (!reflectors.isEmpty()) {
+            line.with("stun", texts(announcedReflectors()));
+        }
+        files.json(line);
+        lending.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
+        return line;
+    }
+
+    String text(Paint paint) {
+        StringBuilder text = new StringBuilder()
+                .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.localEndpoint()))
+                .append('\n')
+                .append(paint.faint(
+                        "others join with  --bootstrap " + reachable.getFirst() + "  (Ctrl-C ends the seed)"));
+        if (relays) {
+            text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
+        }
+        if (!reflectors.isEmpty()) {
+            text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
+        }
+        lending.ifPresent(ready -> text.append(ready.text(reflectors.getFirst().port())));
+        return text.append(files.text()).toString();
+    }
+
+    private List<String> addresses() {
+        return announced
+                .map(ip ->
+                        AnnounceOption.listeners(peer, ip).stream().map(address -> address.withPeerId(peer.peerId())))
+                .orElseGet(() -> peer.addresses().stream())
+                .map(Multiaddr::toString)
+                .toList();
+    }
+
+    private List<Endpoint> announcedReflectors() {
+        return reflectors.stream()
+                .map(bound -> new Endpoint(announced.orElse(bound.ip()), bound.port()))
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> texts(List<Endpoint> endpoints) {
+        return endpoints.stream().map(Endpoint::toString).toList();
+    }
+
+    /** The announced address, the bound one, or for a wildcard this machine's addresses of the same family, public ones first. */
+    static List<Endpoint> reachable(Peer peer, Optional<IpAddress> announced, Worlds worlds) {
+        Endpoint bound = peer.localEndpoint();
+        if (announced.isPresent()) {
+            return List.of(new Endpoint(announced.get(), bound.port()));
+        }
+        if (!bound.ip().isAny()) {
+            return List.of(bound);
+        }
+        List<Endpoint> found = worlds.ownAddresses().stream()
+                .filter(ip -> ip.v4() == bound.ip().v4())
+                .sorted(Comparator.comparing(Scope::of))
+                .map(ip -> new Endpoint(ip, bound.port()))
+                .toList();
+        return found.isEmpty() ? List.of(bound) : found;
+    }
+}

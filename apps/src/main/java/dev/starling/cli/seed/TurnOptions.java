@@ -1,0 +1,159 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.identity.Hashes;
+import dev.starling.identity.Identity;
+import dev.starling.turn.TurnLimits;
+import dev.starling.turn.TurnServerMachine;
+import dev.starling.turn.TurnUsers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Whether a seed lends addresses, and to whom. */
+final class TurnOptions {
+    private static final String REALM = "starling";
+    private static final int PASSWORD_BYTES = 18;
+
+    @Option(
+            names = "--turn",
+            order = 22,
+            description =
+                    "Also lend addresses by TURN, where STUN is answered. Without --turn-user and --turn-secret-file one"
+                            + " user is made up and printed; --state keeps it.")
+    private boolean wanted;
+
+    @Option(
+            names = "--turn-user",
+            paramLabel = "NAME:PASSWORD",
+            order = 23,
+            description = "Who may use --turn; may be repeated. Other users of this machine see it.")
+    private List<String> users = new ArrayList<>();
+
+    @Option(
+            names = "--turn-secret-file",
+            paramLabel = "FILE",
+            order = 24,
+            description = "Lets in whoever has credentials for some time that were made with the secret in FILE, as web"
+                    + " servers hand them out.")
+    private @Nullable Path secret;
+
+    @Option(
+            names = "--turn-address",
+            paramLabel = "IP",
+            order = 25,
+            description = "The public IP address of the TURN server. Default: that of --announce or --listen.")
+    private @Nullable String address;
+
+    TurnOptions() {}
+
+    boolean wanted(boolean all) {
+        return wanted || all;
+    }
+
+    /** Refuses what picocli cannot know to be wrong. */
+    void check(CliCommand command, boolean all) {
+        if (!wanted(all) && (!users.isEmpty() || secret != null || address != null)) {
+            throw command.usage("--turn-user, --turn-secret-file and --turn-address go with --turn");
+        }
+        for (String user : users) {
+            int colon = user.indexOf(':');
+            if (colon < 1 || colon == user.length() - 1) {
+                throw command.usage(
+                        "--turn-user takes a name and a password, such as ann:7fQe2x, not \"" + user + "\"");
+            }
+        }
+    }
+
+    /** A server that is about to begin, and what its user has to know. */
+    record Ready(TurnServerMachine machine, Endpoint at, Map<String, String> passwords) {
+        /** The fields of a web page's {@code iceServers}. */
+        void json(JsonLine line, int port) {
+            line.within("turn", turn -> {
+                turn.with("urls", List.of(url(port)));
+                passwords.forEach(
+                        (name, password) -> turn.with("username", name).with("credential", password));
+            });
+        }
+
+        String text(int port) {
+            return "\nTURN server at " + url(port)
+                    + (passwords.isEmpty()
+                            ? ""
+                            : ", user " + String.join("", passwords.keySet()) + ", password "
+                                    + String.join("", passwords.values()));
+        }
+
+        private String url(int port) {
+            return "turn:" + new Endpoint(at.ip(), port);
+        }
+    }
+
+    /**
+     * The server for the sockets on which STUN is answered.
+     *
+     * @param identity what a made-up password is made from, so that it stays as long as the seed's state
+     */
+    Ready ready(
+            CliCommand command,
+            Endpoint listen,
+            Optional<IpAddress> announced,
+            Identity identity,
+            long bytesPerSecond) {
+        IpAddress own = address == null && announced.isPresent() ? announced.get() : own(command, listen);
+        Map<String, String> passwords = new LinkedHashMap<>();
+        for (String user : users) {
+            int colon = user.indexOf(':');
+            passwords.put(user.substring(0, colon), user.substring(colon + 1));
+        }
+        Optional<String> shared = Optional.ofNullable(secret).map(file -> SecretFile.read(file, command));
+        Map<String, String> said = new LinkedHashMap<>();
+        if (passwords.isEmpty() && shared.isEmpty()) {
+            byte[] seal =
+                    Hashes.sha256(identity.sign(Bytes.utf8("starling turn user").toArray()));
+            said.put(REALM, Base64.getUrlEncoder().encodeToString(Arrays.copyOf(seal, PASSWORD_BYTES)));
+            passwords.putAll(said);
+        }
+        TurnServerMachine machine = new TurnServerMachine(
+                new TurnUsers(REALM, passwords, shared),
+                TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond),
+                own,
+                command.shell().worlds().ownAddresses());
+        return new Ready(machine, new Endpoint(own, listen.port()), said);
+    }
+
+    private IpAddress own(CliCommand command, Endpoint listen) {
+        if (address != null) {
+            try {
+                return IpAddress.parse(address);
+            } catch (IllegalArgumentException noAddress) {
+                throw command.usage("--turn-address is an address such as 192.0.2.7, not \"" + address + "\"");
+            }
+        }
+        if (!listen.ip().isAny()) {
+            return listen.ip();
+        }
+        Worlds worlds = command.shell().worlds();
+        List<IpAddress> outer = worlds.ownAddresses().stream()
+                .filter(ip -> ip.v4() == listen.ip().v4() && !ip.isLoopback())
+                .toList();
+        if (outer.size() != 1) {
+            throw command.usage("--turn lends one address of this machine, which has " + outer.size()
+                    + "; say which: --turn-address IP");
+        }
+        return outer.getFirst();
+    }
+}

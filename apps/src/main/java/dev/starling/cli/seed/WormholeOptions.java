@@ -1,0 +1,107 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.session.PeerSession;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.TransitRelay;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What a seed does for those who send files by a code. */
+final class WormholeOptions {
+    /** What magic-wormhole's servers use. */
+    private static final String MAILBOX_PORT = "4000";
+
+    private static final String TRANSIT_PORT = "4001";
+    private static final int PORT_MAX = 65_535;
+
+    @Option(
+            names = "--mailbox",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = MAILBOX_PORT,
+            order = 24,
+            description =
+                    "Let people meet by a code, for 'starling send' and 'wormhole send --relay-url'. Default port: "
+                            + MAILBOX_PORT + ".")
+    private @Nullable Integer mailbox;
+
+    @Option(
+            names = "--transit",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = TRANSIT_PORT,
+            order = 24,
+            description = "Pass on their files where they find no direct way, at --relay-rate. Default port: "
+                    + TRANSIT_PORT + ".")
+    private @Nullable Integer transit;
+
+    WormholeOptions() {}
+
+    /** Refuses what picocli cannot know to be wrong. */
+    void check(CliCommand command) {
+        for (Integer port : new Integer[] {mailbox, transit}) {
+            if (port != null && (port < 0 || port > PORT_MAX)) {
+                throw command.usage("a port is 0 to " + PORT_MAX + ", not " + port);
+            }
+        }
+    }
+
+    boolean relays() {
+        return transit != null;
+    }
+
+    void want() {
+        mailbox = mailbox == null ? Integer.valueOf(MAILBOX_PORT) : mailbox;
+        transit = transit == null ? Integer.valueOf(TRANSIT_PORT) : transit;
+    }
+
+    /** Where they are served. */
+    record Serving(
+            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<Door> door, Optional<TransitRelay> relay)
+            implements AutoCloseable {
+        void json(JsonLine line) {
+            mailbox.ifPresent(at -> line.with("mailbox", "ws://" + at + "/v1"));
+            transit.ifPresent(at -> line.with("transit", "tcp:" + at));
+        }
+
+        String text() {
+            String options =
+                    mailbox.map(at -> " --relay-url ws://" + at + "/v1").orElse("")
+                            + transit.map(at -> " --transit-helper tcp:" + at).orElse("");
+            return options.isEmpty() ? "" : "\nfiles by a code: starling send FILE" + options;
+        }
+
+        @Override
+        public void close() {
+            door.ifPresent(Door::close);
+            relay.ifPresent(TransitRelay::close);
+        }
+    }
+
+    /** @param shown what others see of this machine, where {@code listen} stands for all addresses */
+    Serving serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
+        Optional<Door> door = Optional.ofNullable(mailbox)
+                .map(port -> command.shell()
+                        .worlds()
+                        .door(
+                                Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, ""),
+                                listen.ip().toString(),
+                                port));
+        Optional<TransitRelay> relay = Optional.ofNullable(transit)
+                .map(port -> TransitRelay.on(
+                        session.peer(), Multiaddr.of(new Endpoint(listen.ip(), port), "tcp"), bytesPerSecond));
+        return new Serving(
+                door.map(open -> new Endpoint(shown.ip(), open.port())),
+                relay.flatMap(open -> open.addresses().getFirst().endpoint())
+                        .map(at -> new Endpoint(shown.ip(), at.port())),
+                door,
+                relay);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.starling.cli.session;
+
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.peer.Peer;
+import java.util.Locale;
+
+/** What a host is in a Kademlia network. */
+public enum DhtMode {
+    AUTO(DhtOptions.Mode.AUTO),
+    SERVER(DhtOptions.Mode.SERVER),
+    CLIENT(DhtOptions.Mode.CLIENT),
+    /** It joins none. */
+    OFF(DhtOptions.Mode.CLIENT);
+
+    private final DhtOptions.Mode mode;
+
+    DhtMode(DhtOptions.Mode mode) {
+        this.mode = mode;
+    }
+
+    public void join(Peer peer, boolean privateNetwork) {
+        if (this != OFF) {
+            Dht.on(peer, (privateNetwork ? DhtOptions.nearby() : DhtOptions.open()).mode(mode));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,214 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.Waiting;
+import dev.starling.cli.frame.WebFiles;
+import dev.starling.cli.frame.Worlds;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command's libp2p host, and waiting that Ctrl-C ends. Closing it ends streams and connections in order before the
+ * process exits.
+ */
+public final class HostSession implements AutoCloseable {
+    /** What reasons say where the time has run out. */
+    private static final List<String> LATE = List.of("in time", "too long", " yet");
+
+    /** And where they say what to do. */
+    private static final List<String> ADVISED = List.of("--bootstrap", "peers to begin with");
+
+    /** What fails sooner was refused, and less time is not worth another attempt. */
+    private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
+
+    private final Shell shell;
+    private final Stop stop;
+    private final World world;
+    private final Worlds.@Nullable State state;
+    private final Peer peer;
+    private final AtomicBoolean closing;
+
+    private HostSession(
+            Shell shell, Stop stop, World world, Worlds.@Nullable State state, Peer peer, AtomicBoolean closing) {
+        this.shell = shell;
+        this.stop = stop;
+        this.world = world;
+        this.state = state;
+        this.peer = peer;
+        this.closing = closing;
+    }
+
+    /** Opens a host and turns signals into its end. */
+    public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
+        return open(shell, console, settings, new WebFiles(null, null, settings.trust), /* serves= */ false, more);
+    }
+
+    /** The same, for one that serves strangers until it is stopped, also over TLS: what fails with one of them is told. */
+    public static HostSession serving(
+            Shell shell, Console console, HostSettings settings, WebFiles files, Consumer<PeerOptions> more) {
+        return open(shell, console, settings, files, /* serves= */ true, more);
+    }
+
+    private static HostSession open(
+            Shell shell,
+            Console console,
+            HostSettings settings,
+            WebFiles files,
+            boolean serves,
+            Consumer<PeerOptions> more) {
+        Stop stop = new Stop();
+        shell.worlds().signalsTo(stop);
+        Worlds.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
+        AtomicBoolean closing = new AtomicBoolean();
+        // Where a handler threw, there is nothing to wait for, unless others are served; what goes wrong at the end is
+        // only told.
+        World world = shell.worlds()
+                .open(
+                        problem -> {
+                            if (serves || closing.get()) {
+                                console.note(problem);
+                            } else {
+                                stop.because(new CommandFailed(problem));
+                            }
+                        },
+                        () -> stop.because(PeerSession.broken()),
+                        files);
+        try {
+            Identity identity = settings.identity != null
+                    ? settings.identity
+                    : shell.worlds().identity(settings.key, state, world);
+            Peer peer = world.peer(identity, options -> {
+                options.srp(false)
+                        .listenByDefault(false)
+                        .security(settings.security)
+                        .onWrongBootstrap(console::note);
+                if (state != null) {
+                    options.store(state.store());
+                }
+                more.accept(options);
+            });
+            return new HostSession(shell, stop, world, state, peer, closing);
+        } catch (RuntimeException | Error e) {
+            close(world, state);
+            throw e;
+        }
+    }
+
+    public Peer peer() {
+        return peer;
+    }
+
+    public World world() {
+        return world;
+    }
+
+    public Stop stop() {
+        return stop;
+    }
+
+    /** A connection with the host at this address, and how long it took. */
+    public record Reached(Connection connection, Duration took) {}
+
+    /**
+     * Connects; a person is told meanwhile.
+     *
+     * @throws CommandFailed when it comes to nothing, with the reason of each attempt
+     * @throws Stop.Stopped on Ctrl-C
+     */
+    public Reached connect(Multiaddr address, HostSettings settings) {
+        boolean told = shell.errIsTerminal();
+        if (told) {
+            Console.write(shell, "connecting to " + TerminalText.inline(address.toString()) + " …");
+        }
+        Duration began = world.elapsed();
+        try {
+            Connection connection = await("connect", () -> persistently(world, peer, address, settings.timeout));
+            return new Reached(connection, world.elapsed().minus(began));
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.UNREACHABLE) {
+                throw e;
+            }
+            String reason = String.valueOf(e.getMessage());
+            throw new CommandFailed(reason + advice(reason, settings.timeout));
+        } finally {
+            if (told) {
+                Console.write(shell, Progress.CLEAR);
+            }
+        }
+    }
+
+    /** An attempt has a time of its own, after which another is made while there is time for the whole. */
+    static Connection persistently(World world, Peer peer, Multiaddr address, Duration timeout) {
+        Duration end = world.elapsed().plus(timeout);
+        PeerException late = null;
+        for (Duration left = timeout; ; left = end.minus(world.elapsed())) {
+            Duration began = world.elapsed();
+            try {
+                return peer.connect(List.of(address), left);
+            } catch (PeerException e) {
+                boolean waited = world.elapsed().minus(began).compareTo(ATTEMPT_MIN) >= 0;
+                if (!waited || e.code() != PeerException.Code.UNREACHABLE) {
+                    throw late == null || e.code() != PeerException.Code.UNREACHABLE ? e : late;
+                }
+                if (end.minus(world.elapsed()).compareTo(ATTEMPT_MIN) < 0) {
+                    throw e;
+                }
+                late = e;
+            }
+        }
+    }
+
+    /** What to do, where the reason does not say it already. */
+    private static String advice(String reason, Duration limit) {
+        if (ADVISED.stream().anyMatch(reason::contains)) {
+            return "";
+        }
+        if (LATE.stream().anyMatch(reason::contains)) {
+            return "; wait longer than " + Durations.text(limit) + " with --timeout";
+        }
+        return reason.contains("refused: nobody") ? "; check the address, and that the host runs" : "";
+    }
+
+    /**
+     * Runs what may block on a thread of its own and waits for its result. A stop ends the waiting; what goes on beside
+     * ends when this session is closed.
+     *
+     * @throws Stop.Stopped on Ctrl-C
+     */
+    public <T> T await(String name, Supplier<T> blocking) {
+        return Waiting.of(world, stop, name, blocking);
+    }
+
+    private static void close(World world, Worlds.@Nullable State state) {
+        try {
+            world.close();
+        } finally {
+            if (state != null) {
+                state.close();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.set(true);
+        close(world, state);
+    }
+}

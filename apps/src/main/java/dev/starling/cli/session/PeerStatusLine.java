@@ -1,0 +1,88 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerStatus;
+import dev.starling.peer.World;
+import dev.starling.reach.Paths;
+import dev.starling.reach.Reach;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a running command says of its peer when {@code starling status} asks. */
+public final class PeerStatusLine {
+    private final String command;
+    private final World world;
+    private final Peer peer;
+    private final Duration began;
+
+    public PeerStatusLine(String command, World world, Peer peer) {
+        this.command = command;
+        this.world = world;
+        this.peer = peer;
+        began = world.elapsed();
+    }
+
+    public String text() {
+        List<Multiaddr> addresses = Stream.concat(
+                        peer.addresses().stream(),
+                        Reach.reached(peer).stream().map(address -> address.withPeerId(peer.peerId())))
+                .distinct()
+                .toList();
+        PeerStatus status = peer.status();
+        return JsonLine.event("status")
+                .with("command", command)
+                .with("pid", ProcessHandle.current().pid())
+                .with("uptimeS", world.elapsed().minus(began).toSeconds())
+                .with("peerId", peer.peerId().toString())
+                .with("libp2pPeerId", peer.peerId().toString())
+                .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
+                .with("reached", reached(sure(addresses)))
+                .with("nat", Reach.nat(peer).orElse(""))
+                .with("natType", status.natType())
+                .with("links", status.links().size())
+                .with("connections", peer.connections(), this::connection)
+                .within("counters", counters -> status.counters().forEach(counters::with))
+                .end();
+    }
+
+    private List<Multiaddr> sure(List<Multiaddr> addresses) {
+        List<Multiaddr> doubtful = Reach.doubtful(peer);
+        return addresses.stream()
+                .filter(address ->
+                        address.withoutPeerId().filter(doubtful::contains).isEmpty())
+                .toList();
+    }
+
+    /** By whom others are let in: everybody, everybody by way of a relay, or the local network. */
+    private static String reached(List<Multiaddr> addresses) {
+        if (addresses.stream().anyMatch(PeerStatusLine::isPublic)) {
+            return "directly";
+        }
+        return addresses.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))
+                ? "by-relay"
+                : "locally";
+    }
+
+    private static boolean isPublic(Multiaddr address) {
+        if (address.has(MultiaddrProtocol.P2P_CIRCUIT) || address.endpoint().isEmpty()) {
+            return false;
+        }
+        IpAddress ip = address.endpoint().get().ip();
+        return !ip.isAny() && !ip.isLoopback() && !ip.isPrivate();
+    }
+
+    private void connection(JsonLine line, Connection connection) {
+        line.with("peerId", connection.remote().toString())
+                .with("address", connection.remoteAddress().toString())
+                .with("direction", connection.outbound() ? "outbound" : "inbound")
+                .with("path", connection.relayed() ? "relayed" : "direct")
+                .with("method", Paths.of(peer, connection).code())
+                .with("streams", connection.streams());
+    }
+}

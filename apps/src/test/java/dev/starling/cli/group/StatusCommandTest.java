@@ -1,0 +1,94 @@
+package dev.starling.cli.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
+import dev.starling.cli.Json;
+import dev.starling.cli.frame.ExitCode;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code starling status} and a host that runs beside it. */
+@Timeout(60)
+class StatusCommandTest {
+    @TempDir
+    private Path folder;
+
+    private Cli cli() {
+        return new Cli().variable("XDG_RUNTIME_DIR", folder.toString());
+    }
+
+    @Test
+    void a_running_host_tells_where_it_is_reached_and_with_whom_it_is_connected() throws Exception {
+        Running host = cli().start("host", "--json");
+        Map<String, Object> listening = Json.object(host.firstLine());
+        Map<String, Object> status = Json.object(cli().call("status", "--json").out());
+        assertThat(status)
+                .containsEntry("event", "status")
+                .containsEntry("command", "host")
+                .containsEntry("peerId", listening.get("peerId"))
+                .containsEntry("addrs", listening.get("addrs"))
+                .containsEntry("reached", "locally")
+                .containsEntry("connections", List.of());
+        Result text = cli().call("status");
+        assertThat(text.exitCode()).isZero();
+        assertThat(text.out()).contains("host " + listening.get("peerId"), "by this machine only");
+        host.stop();
+        Result after = cli().call("status");
+        assertThat(after.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(after.err()).contains("no host or seed of yours runs");
+    }
+
+    @Test
+    @Tag("system")
+    void what_a_killed_process_left_is_taken_away() throws Exception {
+        Path left = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(left))
+                .close();
+        assertThat(left).exists();
+        assertThat(cli().call("status").exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(left).doesNotExist();
+    }
+
+    @Test
+    @Tag("system")
+    void a_seed_without_a_home_folder_is_found_by_its_state_folder() throws Exception {
+        String state = folder.resolve("seed").toString();
+        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--state", state, "--json");
+        Map<String, Object> listening = Json.object(seed.firstLine());
+        assertThat(Json.object(cli().call("status", "--state", state, "--json").out()))
+                .containsEntry("command", "seed")
+                .containsEntry("peerId", listening.get("libp2pPeerId"))
+                .containsEntry("libp2pPeerId", listening.get("libp2pPeerId"));
+        seed.stop();
+        assertThat(cli().call("status", "--state", state).exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
+    @Tag("system")
+    void a_process_that_hangs_is_reported_and_keeps_its_socket() throws Exception {
+        Path socket = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
+        try (ServerSocketChannel hanging = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            hanging.bind(UnixDomainSocketAddress.of(socket), 1);
+            // The later calls find the backlog full.
+            for (int i = 0; i < 4; i++) {
+                Result status = cli().call("status", "--timeout", "100ms");
+                assertThat(status.exitCode()).isEqualTo(ExitCode.FAILED);
+                assertThat(status.err()).contains("process 99999 does not answer");
+            }
+            assertThat(socket).exists();
+        }
+    }
+}

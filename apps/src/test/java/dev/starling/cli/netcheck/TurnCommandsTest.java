@@ -1,0 +1,116 @@
+package dev.starling.cli.netcheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Cli.Result;
+import dev.starling.cli.Cli.Running;
+import dev.starling.cli.Json;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.core.Endpoint;
+import dev.starling.turn.TurnUsers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code starling seed --turn} and {@code starling netcheck --turn}, on loopback. */
+@Timeout(60)
+class TurnCommandsTest {
+    @TempDir
+    private Path folder;
+
+    private static Running seed(String... more) {
+        String[] all = new String[6 + more.length];
+        String[] first = {"seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json"};
+        System.arraycopy(first, 0, all, 0, first.length);
+        System.arraycopy(more, 0, all, first.length, more.length);
+        return new Cli().start(all);
+    }
+
+    private static Map<?, ?> trial(String reflector, String user, String password) throws IOException {
+        Result result = Cli.run(
+                "netcheck", "--json", "--reflector", reflector, "--turn", user + ":" + password + "@" + reflector);
+        Map<?, ?> turn = (Map<?, ?>) Json.object(result.lines().getFirst()).get("turn");
+        assertThat(result.exitCode()).isEqualTo(turn.get("works") == (Object) true ? 0 : 1);
+        return turn;
+    }
+
+    @Test
+    @Tag("system")
+    void a_seed_s_made_up_user_gets_an_address_and_the_same_one_after_a_restart() throws Exception {
+        String state = folder.resolve("seed").toString();
+        Running seed = seed("--turn", "--state", state);
+        Map<String, Object> said = Json.object(seed.firstLine());
+        Map<?, ?> turn = (Map<?, ?>) said.get("turn");
+        String reflector = (String) ((List<?>) said.get("stun")).getFirst();
+        assertThat(turn.get("urls")).isEqualTo(List.of("turn:" + reflector));
+        String user = (String) turn.get("username");
+        String password = (String) turn.get("credential");
+        assertThat(trial(reflector, user, password).get("works")).isEqualTo(true);
+        Map<?, ?> wrong = trial(reflector, user, "guess");
+        assertThat(wrong.get("works")).isEqualTo(false);
+        assertThat(wrong.get("error")).isEqualTo("Unauthorized");
+        seed.stop();
+        Running again = seed("--turn", "--state", state);
+        Map<?, ?> after = (Map<?, ?>) Json.object(again.firstLine()).get("turn");
+        assertThat(after.get("credential")).isEqualTo(password);
+        again.stop();
+    }
+
+    @Test
+    @Tag("system")
+    void credentials_made_with_the_secret_are_good() throws Exception {
+        Path secret = folder.resolve("secret");
+        Files.writeString(secret, "shared\r\n");
+        Running seed = seed("--turn", "--turn-secret-file", secret.toString());
+        Map<String, Object> said = Json.object(seed.firstLine());
+        assertThat(((Map<?, ?>) said.get("turn")).get("credential")).isNull();
+        String reflector = (String) ((List<?>) said.get("stun")).getFirst();
+        String user = "4000000000:page";
+        assertThat(trial(reflector, user, TurnUsers.password(user, "shared")).get("works"))
+                .isEqualTo(true);
+        seed.stop();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--turn-user, ann:x, go with --turn",
+        "--turn-address, 192.0.2.7, go with --turn",
+        "--turn --turn-user, ann, a name and a password",
+        "--turn --turn-address, here, is an address"
+    })
+    void what_cannot_be_meant_is_refused(String options, String value, String why) throws Exception {
+        String[] given = (options + " " + value).split(" ");
+        Result result = seed(given).end();
+        assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(result.err()).contains(why);
+    }
+
+    @Test
+    @Tag("system")
+    void a_seed_prints_the_announced_address_for_every_service() throws Exception {
+        Running seed = seed("--relay", "--turn", "--mailbox", "0", "--transit", "0", "--announce", "192.0.2.7");
+        Map<String, Object> said = Json.object(seed.firstLine());
+        for (String service : List.of("addrs", "relay", "stun", "turn", "mailbox", "transit")) {
+            assertThat(String.valueOf(said.get(service))).contains("192.0.2.7").doesNotContain("127.0.0.1");
+        }
+        assertThat(String.valueOf(said.get("relay"))).contains("/p2p/" + said.get("libp2pPeerId"));
+        seed.stop();
+    }
+
+    @Test
+    void netcheck_warns_of_a_private_relayed_address_at_a_public_server() {
+        Endpoint relayed = Endpoint.parse("10.0.5.2:45256");
+        assertThat(TurnTrial.warning(Endpoint.parse("192.0.2.7:3478"), relayed))
+                .contains("10.0.5.2", "--announce 192.0.2.7");
+        assertThat(TurnTrial.warning(Endpoint.parse("10.0.5.2:3478"), relayed)).isEmpty();
+    }
+}
