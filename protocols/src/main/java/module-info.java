@@ -49,6 +49,8 @@ module dev.starling.protocols {
     exports dev.starling.swarm;
     exports dev.starling.turn;
     exports dev.starling.wormhole;
+    exports dev.starling.wormhole.json to
+            dev.starling.peer;
     exports dev.starling.wormhole.mailbox;
     exports dev.starling.wormhole.transit;
 }

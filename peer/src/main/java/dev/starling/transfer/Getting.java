@@ -1,7 +1,6 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.Json;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -9,6 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
+import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
 import java.util.Map;
@@ -444,8 +444,8 @@ public final class Getting implements AutoCloseable {
             }
             String where = part.finish();
             part.reportChanges(options.notes());
-            byte[] last = Bytes.utf8(
-                            Json.write(Map.of("ack", "ok", "sha256", hash.end().hex())))
+            byte[] last = Bytes.utf8(JsonValues.write(
+                            Map.of("ack", "ok", "sha256", hash.end().hex())))
                     .shared();
             try {
                 pipe.write(last, 0, last.length);

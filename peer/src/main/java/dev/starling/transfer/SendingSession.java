@@ -1,14 +1,13 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
+import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
 import java.util.Map;
@@ -252,11 +251,9 @@ final class SendingSession implements AutoCloseable {
             sent += count;
             done = sent;
         }
-        Object answer;
-        try {
-            answer = Json.parse(Bytes.wrap(pipe.record()).text());
-        } catch (MalformedUpdate wrong) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", wrong);
+        Object answer = JsonValues.parse(Bytes.wrap(pipe.record()).text());
+        if (answer == null) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver's acknowledgement is not valid JSON");
         }
         pipe.close();
         if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {

@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.Json;
+import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Hints;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -74,7 +74,7 @@ class DamagedWordsTest {
                         + "'peer':'12D3KooWE1BUJ4UXRdL6C3joUpYZAnyDdrPS9K1APndozGXxMHge'}}"
             })
     void offers_hints_and_versions_with_values_of_any_kind_are_read_or_ignored(String right) {
-        Object whole = Json.parse(right.replace('\'', '"'));
+        Object whole = JsonValues.parse(right.replace('\'', '"'));
         int read = 0;
         for (int i = 0; i < ROUNDS; i++) {
             if (damaged(whole) instanceof Map<?, ?> message) {

@@ -2,10 +2,9 @@ package dev.starling.wormhole;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.SecretBox;
 import dev.starling.identity.Spake2;
+import dev.starling.wormhole.json.JsonValues;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +64,7 @@ final class Conversation {
     void greet() {
         unconfirmed.put(
                 PAKE,
-                Bytes.utf8(Json.write(
+                Bytes.utf8(JsonValues.write(
                                 Map.of("pake_v1", Bytes.wrap(pake.message()).hex())))
                         .hex());
     }
@@ -125,7 +124,7 @@ final class Conversation {
         byte[] nonce = new byte[SecretBox.NONCE_BYTES];
         env.random().nextBytes(nonce);
         byte[] box = new SecretBox(present.phase(side, phase))
-                .seal(nonce, Bytes.utf8(Json.write(message)).shared());
+                .seal(nonce, Bytes.utf8(JsonValues.write(message)).shared());
         unconfirmed.put(phase, Bytes.wrap(box).hex());
     }
 
@@ -204,11 +203,7 @@ final class Conversation {
     }
 
     private static @Nullable Object json(byte[] text) {
-        try {
-            return Json.parse(Bytes.wrap(text).text());
-        } catch (MalformedUpdate wrong) {
-            return null;
-        }
+        return JsonValues.parse(Bytes.wrap(text).text());
     }
 
     private static Optional<byte[]> hex(String text) {

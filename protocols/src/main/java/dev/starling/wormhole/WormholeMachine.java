@@ -3,8 +3,7 @@ package dev.starling.wormhole;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.wormhole.json.JsonValues;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -168,7 +167,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         env.random().nextBytes(id);
         message.put("id", Bytes.wrap(id).hex());
         message.putAll(fields);
-        env.out(new WormholeOutput.Send(Json.write(message)));
+        env.out(new WormholeOutput.Send(JsonValues.write(message)));
     }
 
     private void fail(WormholeFailure why, String reason, Env<? super WormholeOutput> env) {
@@ -190,12 +189,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     // ---- what the server says
 
     private void received(String text, Env<? super WormholeOutput> env) {
-        Object parsed;
-        try {
-            parsed = Json.parse(text);
-        } catch (MalformedUpdate wrong) {
-            parsed = null;
-        }
+        Object parsed = JsonValues.parse(text);
         if (!(parsed instanceof Map<?, ?> message) || !(message.get("type") instanceof String type)) {
             fail(WormholeFailure.NONSENSE, "the mailbox server sends something else than JSON with a type", env);
             return;

@@ -3,9 +3,8 @@ package dev.starling.wormhole.mailbox;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.wormhole.Code;
+import dev.starling.wormhole.json.JsonValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -101,7 +100,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         Map<String, @Nullable Object> message = new LinkedHashMap<>(fields);
         message.put("type", type);
         message.put("server_tx", env.epochMs() / MS);
-        env.out(new MailboxOutput.Send(visitor, Json.write(message)));
+        env.out(new MailboxOutput.Send(visitor, JsonValues.write(message)));
     }
 
     /** What cannot be done as it was asked for; the connection stays. */
@@ -114,12 +113,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     }
 
     private void said(long number, Visitor visitor, String text, Env<? super MailboxOutput> env) {
-        Object parsed;
-        try {
-            parsed = Json.parse(text);
-        } catch (MalformedUpdate wrong) {
-            parsed = null;
-        }
+        Object parsed = JsonValues.parse(text);
         if (!(parsed instanceof Map<?, ?> message)) {
             env.out(new MailboxOutput.Dismiss(number, "a message is a JSON object"));
             return;
@@ -363,7 +357,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         stored.put("phase", message.get("phase"));
         stored.put("body", message.get("body"));
         stored.put("id", message.get("id"));
-        int length = Json.write(stored).length();
+        int length = JsonValues.write(stored).length();
         if (box.bytes + length > limits.mailboxBytes() || bytes + length > limits.bytes()) {
             throw new Wrong("too much for this server; say less, or send it as a file");
         }
@@ -449,7 +443,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             kept.put("messages", box.messages);
             all.add(kept);
         }));
-        return Bytes.utf8(Json.write(Map.of("mailboxes", all)));
+        return Bytes.utf8(JsonValues.write(Map.of("mailboxes", all)));
     }
 
     /**
@@ -461,12 +455,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         if (snapshot.isEmpty()) {
             return true;
         }
-        Object parsed;
-        try {
-            parsed = Json.parse(snapshot.text());
-        } catch (MalformedUpdate wrong) {
-            return false;
-        }
+        Object parsed = JsonValues.parseStored(snapshot.text());
         if (!(parsed instanceof Map<?, ?> kept) || !(kept.get("mailboxes") instanceof List<?> all)) {
             return false;
         }
@@ -498,7 +487,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
                 Map<String, @Nullable Object> stored = new LinkedHashMap<>();
                 message.forEach((name, value) -> stored.put(String.valueOf(name), value));
                 into.messages.add(stored);
-                into.bytes += Json.write(stored).length();
+                into.bytes += JsonValues.write(stored).length();
             }
         }
     }

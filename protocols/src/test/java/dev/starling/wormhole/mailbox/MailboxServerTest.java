@@ -3,9 +3,9 @@ package dev.starling.wormhole.mailbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Env;
-import dev.starling.document.wire.Json;
 import dev.starling.testing.TestEnv;
 import dev.starling.wormhole.Vectors;
+import dev.starling.wormhole.json.JsonValues;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ class MailboxServerTest {
     private void perform(MailboxOutput output) {
         switch (output) {
             case MailboxOutput.Send(long visitor, String text) ->
-                got.computeIfAbsent(visitor, number -> new ArrayDeque<>()).add(Json.parse(text));
+                got.computeIfAbsent(visitor, number -> new ArrayDeque<>()).add(JsonValues.parse(text));
             case MailboxOutput.Dismiss(long visitor, String reason) ->
                 got.computeIfAbsent(visitor, number -> new ArrayDeque<>()).add("end of connection");
             case MailboxOutput.Changed changed -> changes++;
@@ -71,7 +71,7 @@ class MailboxServerTest {
         message.remove("server_rx");
         learn("$nameplate", wanted, message.get("nameplate"));
         learn("$mailbox", wanted, message.get("mailbox"));
-        assertThat(message).isEqualTo(Json.parse(said(wanted)));
+        assertThat(message).isEqualTo(JsonValues.parse(said(wanted)));
     }
 
     private void learn(String name, JsonNode wanted, Object value) {
@@ -109,7 +109,7 @@ class MailboxServerTest {
     }
 
     private String last(String who) {
-        return Json.write(got.get(number(who)).peekLast());
+        return JsonValues.write(got.get(number(who)).peekLast());
     }
 
     @Test
