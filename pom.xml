@@ -17,11 +17,20 @@
   <modules>
     <module>core</module>
     <module>compute</module>
-    <module>protocols</module>
+    <module>nat</module>
+    <module>srp</module>
+    <module>libp2p</module>
+    <module>bittorrent</module>
+    <module>snapshot</module>
+    <module>host</module>
+    <module>simulator</module>
+    <module>documents</module>
+    <module>transfer</module>
+    <module>aggregates/protocols</module>
+    <module>aggregates/peer</module>
+    <module>aggregates/sim</module>
     <module>overlays</module>
-    <module>peer</module>
     <module>net</module>
-    <module>sim</module>
     <module>library</module>
     <module>bom</module>
     <module>trace</module>
@@ -110,6 +119,51 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-nat</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-srp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-libp2p</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-bittorrent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-snapshot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-documents</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-transfer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-protocols</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -125,14 +179,14 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-protocols</artifactId>
+        <artifactId>starling-nat</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
       <dependency>
-        <!-- What every world's byte links have to keep. -->
+        <!-- The contract tests for links. -->
         <groupId>dev.starling</groupId>
-        <artifactId>starling-peer</artifactId>
+        <artifactId>starling-host</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -69,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-peer</artifactId>
+      <artifactId>starling-host</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

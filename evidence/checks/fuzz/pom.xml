@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-protocols</artifactId>
+      <artifactId>starling-nat</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,12 +25,29 @@ final class ModulesTest {
     /** Libraries by module name, for the rooms that are limited to their own. */
     private static final Set<String> ANNOTATIONS = Set.of("java.base", "org.jspecify");
 
+    /** The modules that are not named after a layer, and the aggregates, with everything that each may require. */
+    private static final Map<String, Set<String>> FEATURES = Map.ofEntries(
+            Map.entry("nat", Set.of("core", "java.xml")),
+            Map.entry("srp", Set.of("core", "nat", "tools.jackson.core")),
+            Map.entry("libp2p", Set.of("core")),
+            Map.entry("bittorrent", Set.of("core")),
+            Map.entry("snapshot", Set.of("core")),
+            Map.entry("host", Set.of("core", "nat", "srp", "libp2p")),
+            Map.entry("simulator", Set.of("host")),
+            Map.entry("documents", Set.of("host")),
+            Map.entry("transfer", Set.of("host", "tools.jackson.core")),
+            Map.entry(
+                    "protocols",
+                    Set.of("core", "nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")),
+            Map.entry("peer", Set.of("host", "protocols")),
+            Map.entry("sim", Set.of("simulator", "peer")));
+
     @Test
     void every_module_of_the_house_is_found() {
         assertThat(descriptors())
                 .extracting(ModuleDescriptor::name)
                 .contains("dev.starling.core", "dev.starling.protocols", "dev.starling.peer")
-                .allMatch(name -> room(name).isPresent(), "is a room of the house");
+                .allMatch(name -> room(name).isPresent() || FEATURES.containsKey(shortName(name)), "is a known module");
     }
 
     @Test
@@ -77,17 +95,25 @@ final class ModulesTest {
     }
 
     private static List<String> breaches(ModuleDescriptor module) {
-        Room room = room(module.name()).orElseThrow();
         List<String> breaches = new ArrayList<>();
         for (Requires required : module.requires()) {
-            if (!permitted(room, required.name())) {
+            if (!permitted(module.name(), required.name())) {
                 breaches.add(module.name() + " requires " + required.name());
             }
         }
         return breaches;
     }
 
-    private static boolean permitted(Room room, String required) {
+    private static String shortName(String module) {
+        return module.startsWith(PREFIX) ? module.substring(PREFIX.length()) : module;
+    }
+
+    private static boolean permitted(String module, String required) {
+        Set<String> listed = FEATURES.get(shortName(module));
+        if (listed != null) {
+            return ANNOTATIONS.contains(required) || listed.contains(shortName(required));
+        }
+        Room room = room(module).orElseThrow();
         if (required.startsWith(PREFIX)) {
             return room(required).filter(room.mayImport()::contains).isPresent();
         }

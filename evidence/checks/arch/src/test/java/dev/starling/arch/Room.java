@@ -33,14 +33,31 @@ enum Room {
     /** The rooms in which machines live: nothing there knows of any world. */
     static final Set<Room> MACHINES = EnumSet.of(CORE, PROTOCOLS, OVERLAYS);
 
-    /** The outermost packages below the root: those of the module that has the room's name. */
+    /** The outermost packages below the root. */
     private final List<String> packages;
     /** Package prefixes of other people's code, beside the JDK and the annotations; a star for any. */
     final List<String> libraries;
 
     Room(String... libraries) {
-        packages = Sources.packages(name().toLowerCase(Locale.ROOT));
+        packages = packagesOf(name().toLowerCase(Locale.ROOT));
         this.libraries = List.of(libraries);
+    }
+
+    /** The modules {@code documents} and {@code transfer} span two layers: state machines, and the API that runs them on a peer. */
+    private static List<String> packagesOf(String layer) {
+        List<String> featureApis = List.of("documents", "transfer");
+        return switch (layer) {
+            case "protocols" ->
+                Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")
+                        .flatMap(module -> Sources.packages(module).stream())
+                        .filter(name -> !featureApis.contains(name))
+                        .toList();
+            case "peer" ->
+                Stream.concat(Sources.packages("host").stream(), featureApis.stream())
+                        .toList();
+            case "sim" -> Sources.packages("simulator");
+            default -> Sources.packages(layer);
+        };
     }
 
     /** Whom this room may import, beside itself. */

@@ -38,6 +38,7 @@ final class Sources {
     /** The folders with sources: each module's, and each kind of evidence's. */
     static List<Path> modules() {
         List<Path> modules = new ArrayList<>(folders(REPOSITORY));
+        modules.addAll(folders(REPOSITORY.resolve("aggregates")));
         Path evidence = REPOSITORY.resolve("evidence");
         for (Path group : folders(evidence)) {
             modules.add(group);

@@ -25,7 +25,7 @@ final class SourcesTest {
                 .extracting(Sources::name)
                 .contains(
                         "core/src/main/java/dev/starling/core/Machine.java",
-                        "protocols/src/main/java/dev/starling/srp/SrpMachine.java");
+                        "srp/src/main/java/dev/starling/srp/SrpMachine.java");
         assertThat(Sources.all())
                 .extracting(Sources::name)
                 .contains("evidence/checks/arch/src/test/java/dev/starling/arch/SourcesTest.java");

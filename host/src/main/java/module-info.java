@@ -1,0 +1,26 @@
+/**
+ * The peer API and its implementation: the libp2p host, groups, NAT traversal, the DHT and topics. It runs unchanged on
+ * the real network and in the simulator.
+ */
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
+module dev.starling.host {
+    requires static transitive org.jspecify;
+    requires transitive dev.starling.core;
+    requires transitive dev.starling.nat;
+    requires transitive dev.starling.srp;
+    requires transitive dev.starling.libp2p;
+
+    exports dev.starling.dht;
+    exports dev.starling.peer;
+    exports dev.starling.peer.host;
+    exports dev.starling.peer.link;
+    exports dev.starling.peer.protocol;
+    exports dev.starling.reach;
+    exports dev.starling.topics;
+    exports dev.starling.peer.journal to
+            dev.starling.documents,
+            dev.starling.net;
+    exports dev.starling.peer.local to
+            dev.starling.net,
+            dev.starling.simulator;
+}

@@ -1,0 +1,31 @@
+/**
+ * The libp2p protocols as state machines: connection upgrade, multiplexing, identify, relays, AutoNAT, Kademlia and
+ * GossipSub.
+ */
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
+module dev.starling.libp2p {
+    requires static transitive org.jspecify;
+    requires transitive dev.starling.core;
+
+    exports dev.starling.autonat to
+            dev.starling.host,
+            dev.starling.simulator;
+    exports dev.starling.dcutr to
+            dev.starling.host;
+    exports dev.starling.discovery;
+    exports dev.starling.gossipsub;
+    exports dev.starling.identify;
+    exports dev.starling.kad;
+    exports dev.starling.kad.search to
+            dev.starling.lab;
+    exports dev.starling.kad.value;
+    exports dev.starling.kad.wire;
+    exports dev.starling.mux;
+    exports dev.starling.peerstore;
+    exports dev.starling.ping;
+    exports dev.starling.relay;
+    exports dev.starling.rendezvous;
+    exports dev.starling.resources;
+    exports dev.starling.secure;
+    exports dev.starling.swarm;
+}

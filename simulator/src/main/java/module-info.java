@@ -1,0 +1,8 @@
+/** The deterministic network simulator: virtual time, links, NATs, churn and faults, all derived from one seed. */
+module dev.starling.simulator {
+    requires static transitive org.jspecify;
+    requires transitive dev.starling.host;
+
+    exports dev.starling.sim;
+    exports dev.starling.sim.crowd;
+}

@@ -1,0 +1,195 @@
+package dev.starling.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What happens at a code while people hesitate, mistype or leave. */
+class TransferMeetingsTest {
+    private static final URI SERVER = URI.create("ws://mailbox.example:4000/v1");
+
+    private SimulatedWorld world = SimulatedWorld.seeded(5);
+
+    @BeforeEach
+    void serve() {
+        world.latency(Duration.ofMillis(5), Duration.ofMillis(15)).bandwidth(200_000_000, 1 << 20);
+        world.serve(SERVER, Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer open() {
+        return world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+    }
+
+    private static void set(TransferOptions options) {
+        options.server(SERVER).relay(Optional.empty());
+    }
+
+    private Sending send() {
+        return Transfers.on(open()).send(new Film(), TransferMeetingsTest::set);
+    }
+
+    private Getting get(Code code) {
+        return Transfers.on(open()).get(code, TransferMeetingsTest::set);
+    }
+
+    @Test
+    void strangers_are_not_given_the_number_while_the_receiver_hesitates() {
+        try (Sending sending = send();
+                Getting getting = get(sending.code())) {
+            getting.offered();
+            Transfers stranger = Transfers.on(open());
+            for (int i = 0; i < 9; i++) {
+                assertThat(stranger.send("hello", TransferMeetingsTest::set)
+                                .code()
+                                .nameplate())
+                        .hasSize(1)
+                        .isNotEqualTo(sending.code().nameplate());
+            }
+        }
+    }
+
+    @Test
+    void a_wrong_guess_does_not_end_it_for_who_is_being_asked() {
+        try (Sending sending = send();
+                Getting getting = get(sending.code())) {
+            getting.offered();
+            world.run(Duration.ofSeconds(7));
+            try (Getting guesser = get(new Code(sending.code().nameplate() + "-a-b"))) {
+                assertThatThrownBy(guesser::offered).hasMessageContaining("another code");
+            }
+            world.run(Duration.ofSeconds(7));
+            assertThat(getting.take(new Disk())).isEqualTo("there");
+            sending.await();
+        }
+    }
+
+    @Test
+    void who_has_hesitated_learns_at_once_that_the_sender_has_left() {
+        Sending sending = send();
+        try (Getting getting = get(sending.code())) {
+            getting.offered();
+            sending.close();
+            world.run(Duration.ofSeconds(1));
+            assertThatThrownBy(() -> getting.take(new Disk())).hasMessage("the sender has given up");
+            assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(3));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void who_was_overtaken_is_told_so() {
+        try (Sending sending = send();
+                Getting slow = get(sending.code())) {
+            slow.offered();
+            get(sending.code()).take(new Disk());
+            sending.await();
+            world.run(Duration.ofSeconds(1));
+            assertThatThrownBy(() -> slow.take(new Disk())).hasMessageContaining("somebody else has got it");
+        }
+    }
+
+    @Test
+    void two_senders_do_not_take_each_other_for_receivers() {
+        try (Sending one = Transfers.on(open()).send("one", TransferMeetingsTest::set);
+                Sending other = Transfers.on(open()).send("other", options -> set(options.code(one.code())))) {
+            assertThatThrownBy(one::await).hasMessageContaining("sends, too");
+            assertThatThrownBy(other::await).hasMessageContaining("sends, too");
+        }
+    }
+
+    @Test
+    void two_who_are_early_are_told_so_once_and_both_get_it() {
+        Code code = new Code("7000-a-b");
+        List<String> notes = new ArrayList<>();
+        List<Disk> disks = List.of(new Disk(), new Disk());
+        for (Disk disk : disks) {
+            Getting getting = Transfers.on(open()).get(code, options -> set(options.notes(notes::add)));
+            world.spawn("receiver", () -> getting.take(disk));
+        }
+        world.run(Duration.ofMinutes(2));
+        assertThat(notes).hasSizeBetween(1, 2);
+        try (Sending sending = Transfers.on(open())
+                .send(new Film(), options -> set(options.code(code).receivers(2)))) {
+            sending.await();
+        }
+        assertThat(disks).allMatch(disk -> disk.finished);
+    }
+
+    @Test
+    void the_sender_learns_of_the_end_though_the_connection_broke_before_the_last_word() {
+        Peer receiver = open();
+        Disk disk = new Disk();
+        disk.beforeFinish = () -> {
+            receiver.connections().forEach(Connection::close);
+            world.sleep(Duration.ofSeconds(1));
+        };
+        try (Sending sending = Transfers.on(open()).send(new Film(), options -> set(options.listens(false)))) {
+            Transfers.on(receiver)
+                    .get(sending.code(), options -> set(options.listens(false)))
+                    .take(disk);
+            world.run(Duration.ofSeconds(3));
+            assertThat(sending.progress().finished()).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_running_receiver_finds_a_restarted_sender(boolean killed) {
+        world.bandwidth(20_000_000, 1 << 20);
+        Code code = new Code("7000-a-b");
+        Film film = new Film();
+        Disk disk = new Disk();
+        Peer first = open();
+        Sending sending = Transfers.on(first).send(film, options -> set(options.code(code)));
+        world.spawn("restart", () -> {
+            while (disk.present().isEmpty()) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            if (killed) {
+                world.crash(first);
+            } else {
+                sending.close();
+                world.sleep(Duration.ofSeconds(1));
+                first.close();
+            }
+            Transfers.on(open()).send(new Film(), options -> set(options.code(code)));
+        });
+        try (Getting getting = get(code)) {
+            getting.take(disk);
+            assertThat(getting.progress().kept()).isEqualTo(1 << 20);
+        }
+        assertThat(Arrays.mismatch(disk.bytes, film.bytes)).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wss://relay.magic-wormhole.io/v1", "ws://relay.magic-wormhole.io:4000/v1"})
+    void either_address_of_the_default_server_is_enough(String address) {
+        world.serve(URI.create(address), Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
+        try (Sending sending = Transfers.on(open()).send("hello", _ -> {});
+                Getting getting = Transfers.on(open()).get(sending.code(), _ -> {})) {
+            assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
+        }
+    }
+}
