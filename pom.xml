@@ -558,7 +558,7 @@
     </profile>
     <profile>
       <!--
-        Compiler warnings, Error Prone, NullAway and the formatter: `.ci/run lint`. Maven must run on a JDK 25. The profile has its own
+        Compiler warnings, Error Prone, NullAway, the formatter and the wording check: `.ci/run lint`. Maven must run on a JDK 25. The profile has its own
         output folder, so classes from an ordinary build never count as checked.
       -->
       <id>lint</id>
@@ -601,6 +601,28 @@
                     <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</lint>
                     <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
                   </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.0</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>wording</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <arguments>
+                    <argument>${project.basedir}/evidence/checks/lint/Wording.java</argument>
+                    <argument>${project.basedir}</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>
