@@ -14,6 +14,8 @@ module dev.starling.peer {
     exports dev.starling.reach;
     exports dev.starling.topics;
     exports dev.starling.transfer;
+    exports dev.starling.peer.concurrent to
+            dev.starling.programs;
     exports dev.starling.peer.journal to
             dev.starling.net;
     exports dev.starling.peer.local to

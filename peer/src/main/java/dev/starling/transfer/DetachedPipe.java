@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class DetachedPipe implements Carrier {
     private final DetachedLink link;
     private final Lock writing = new ReentrantLock();
     private final Pending<Boolean> over;
-    private volatile Duration patience = Letters.FOREVER;
+    private volatile Duration patience = MessageQueue.FOREVER;
 
     /** @param before has what came while the link was on its loop, and ends it */
     DetachedPipe(ProtocolHost host, PlainPipe before, DetachedLink link) {

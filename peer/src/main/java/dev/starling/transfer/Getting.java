@@ -6,6 +6,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
@@ -318,7 +319,7 @@ public final class Getting implements AutoCloseable {
 
     /** Whichever is there first: a plain connection, which is faster and has a head start, or a stream of libp2p. */
     private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
-        Letters<Attempt> attempts = new Letters<>(host);
+        MessageQueue<Attempt> attempts = new MessageQueue<>(host);
         AtomicBoolean settled = new AtomicBoolean();
         boolean byLibp2p = !partner.addresses().isEmpty();
         attempt(
@@ -326,7 +327,7 @@ public final class Getting implements AutoCloseable {
                 settled,
                 "a plain way to the sender",
                 () -> transit.connect(met.keys(), talk.theirs(), byLibp2p, PLAINLY_WITHIN));
-        Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : Letters.FOREVER);
+        Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : MessageQueue.FOREVER);
         if (next.isEmpty()) {
             attempt(attempts, settled, "a way to the sender", () -> stream(partner, IN_THE_END));
             next = attempts.next(CONNECTED_WITHIN);
@@ -351,7 +352,7 @@ public final class Getting implements AutoCloseable {
     }
 
     /** @param settled whether another way was there first */
-    private void attempt(Letters<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> way) {
+    private void attempt(MessageQueue<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> way) {
         host.apart(name, () -> {
             try {
                 Pipe pipe = way.get();

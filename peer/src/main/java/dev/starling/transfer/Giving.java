@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ final class Giving {
         wire.write(Wire.CONFIRMED, kept.toByteArray());
         Flock.Member member = flock.join(peer, addresses, kept);
         watch.has(kept.cardinality(), kept.cardinality());
-        Letters<Optional<PeerException>> end = new Letters<>(host);
+        MessageQueue<Optional<PeerException>> end = new MessageQueue<>(host);
         host.apart(
                 "giving, what comes back",
                 () -> end.put(listen(wire, member, () -> watch.has(flock.has(member), kept.cardinality()))));

@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
@@ -31,7 +32,7 @@ final class Meeting implements AutoCloseable {
     private final WormholeMachine machine;
     private final LinkLoop.Timer timer;
     private final LoopEnv<WormholeOutput> env;
-    private final Letters<WormholeOutput> told;
+    private final MessageQueue<WormholeOutput> told;
     /** The conversation of now; what an earlier one still says is for nobody. */
     private @Nullable Talk talk;
 
@@ -41,7 +42,7 @@ final class Meeting implements AutoCloseable {
         this.host = host;
         this.addresses = addresses;
         machine = new WormholeMachine(plan);
-        told = new Letters<>(host);
+        told = new MessageQueue<>(host);
         over = host.pending();
         env = new LoopEnv<>(host.home(), this::perform);
         timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
@@ -165,7 +166,7 @@ final class Meeting implements AutoCloseable {
 
     // ---- for the thread that waits
 
-    Letters<WormholeOutput> told() {
+    MessageQueue<WormholeOutput> told() {
         return told;
     }
 

@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -46,7 +47,7 @@ final class PlainPipe implements Carrier, LinkHandler {
     private int wantedBytes;
 
     private @Nullable Pending<Boolean> writer;
-    private Duration patience = Letters.FOREVER;
+    private Duration patience = MessageQueue.FOREVER;
 
     /** On the link's loop. */
     PlainPipe(ProtocolHost host, Link link, String way) {
@@ -59,7 +60,7 @@ final class PlainPipe implements Carrier, LinkHandler {
     Carrier detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
         link.loop().execute(() -> link.detach(done::complete));
-        return done.await(Letters.FOREVER)
+        return done.await(MessageQueue.FOREVER)
                 .orElseThrow()
                 .<Carrier>map(bytes -> new DetachedPipe(host, this, bytes))
                 .orElse(this);
@@ -227,7 +228,7 @@ final class PlainPipe implements Carrier, LinkHandler {
                 change = host.pending();
                 writer = change;
             }
-            change.await(Letters.FOREVER);
+            change.await(MessageQueue.FOREVER);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.starling.transfer;
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
@@ -63,7 +64,7 @@ public final class Sending implements AutoCloseable {
     private final ProtocolHost host;
     private final Gift gift;
     private final TransferOptions options;
-    private final Letters<News> news;
+    private final MessageQueue<News> news;
     private final Pending<Code> code;
     private final Pending<Boolean> end;
     private final List<SendingSession> sessions = new CopyOnWriteArrayList<>();
@@ -76,7 +77,7 @@ public final class Sending implements AutoCloseable {
         this.gift = gift;
         this.options = options;
         host = transfers.host();
-        news = new Letters<>(host);
+        news = new MessageQueue<>(host);
         code = host.pending();
         end = host.pending();
         Bytes id = Transit.drawn(host, Taking.ID_BYTES);
@@ -152,9 +153,9 @@ public final class Sending implements AutoCloseable {
 
     private static Duration patience(Counts counts) {
         if (counts.open > 0) {
-            return Letters.FOREVER;
+            return MessageQueue.FOREVER;
         }
-        return counts.asked > 0 ? ANSWERS_WITHIN : counts.taking > 0 ? MOVES_WITHIN : Letters.FOREVER;
+        return counts.asked > 0 ? ANSWERS_WITHIN : counts.taking > 0 ? MOVES_WITHIN : MessageQueue.FOREVER;
     }
 
     private void hear(News told, Counts counts) {
@@ -232,7 +233,7 @@ public final class Sending implements AutoCloseable {
      * @throws PeerException where there will be none
      */
     public Code code() {
-        return code.await(Letters.FOREVER).orElseThrow();
+        return code.await(MessageQueue.FOREVER).orElseThrow();
     }
 
     /**
@@ -241,7 +242,7 @@ public final class Sending implements AutoCloseable {
      * @throws PeerException where it does not come to that
      */
     public void await() {
-        end.await(Letters.FOREVER);
+        end.await(MessageQueue.FOREVER);
     }
 
     /** How far it is; with several receivers, of the one who has least. */

@@ -6,6 +6,7 @@ import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
@@ -33,7 +34,7 @@ final class SendingSession implements AutoCloseable {
     private final @Nullable Giving giving;
     private final TransferOptions options;
     private final WormholePlan plan;
-    private final Letters<Sending.News> news;
+    private final MessageQueue<Sending.News> news;
     private final Pending<Code> code;
     private volatile @Nullable Meeting meeting;
     private volatile boolean active;
@@ -57,7 +58,7 @@ final class SendingSession implements AutoCloseable {
             @Nullable Giving giving,
             TransferOptions options,
             WormholePlan plan,
-            Letters<Sending.News> news,
+            MessageQueue<Sending.News> news,
             Pending<Code> code) {
         this.transfers = transfers;
         this.gift = gift;
@@ -300,7 +301,7 @@ final class SendingSession implements AutoCloseable {
         private final Transit transit;
         private final Talk talk;
         private final AtomicBoolean busy = new AtomicBoolean();
-        private final Letters<Visit> visits = new Letters<>(host);
+        private final MessageQueue<Visit> visits = new MessageQueue<>(host);
 
         Arrivals(Partner partner, Transit transit, Talk talk) {
             this.talk = talk;

@@ -6,6 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -41,7 +42,7 @@ final class Transit implements AutoCloseable {
     private final boolean sender;
     private final Optional<Hints.Place> relay;
     private final ThisMachine machine;
-    private final Letters<PlainPipe> found;
+    private final MessageQueue<PlainPipe> found;
     /** The same on all connections by way of a relay. */
     private final Bytes side;
 
@@ -62,7 +63,7 @@ final class Transit implements AutoCloseable {
         this.sender = sender;
         relay = options.relay();
         machine = ThisMachine.meetingAt(options.server());
-        found = new Letters<>(host);
+        found = new MessageQueue<>(host);
         keys = host.pending();
         side = drawn(host, SIDE_BYTES);
         if (options.listens()) {
@@ -85,7 +86,7 @@ final class Transit implements AutoCloseable {
             host.home().random().nextBytes(bytes);
             drawn.complete(Bytes.wrap(bytes));
         });
-        return drawn.await(Letters.FOREVER).orElseThrow();
+        return drawn.await(MessageQueue.FOREVER).orElseThrow();
     }
 
     /** Where the other side may come in. */
@@ -248,7 +249,7 @@ final class Transit implements AutoCloseable {
             }
         }
         if (ours) {
-            pipe.patience(Letters.FOREVER);
+            pipe.patience(MessageQueue.FOREVER);
             hasFound = true;
             found.put(pipe);
         } else {

@@ -11,6 +11,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.programs.jobs.JobPicture.What;
 import dev.starling.work.Answer;
@@ -68,7 +69,7 @@ public final class Job implements AutoCloseable {
     private final JobView view;
     private final LoopRun<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
     private final Bench bench;
-    private final Mailbox<Step> steps;
+    private final MessageQueue<Step> steps;
     private final Pending<Boolean> finished;
 
     private final Map<Integer, Talk> talks = new ConcurrentHashMap<>();
@@ -107,7 +108,7 @@ public final class Job implements AutoCloseable {
         this.options = options;
         begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.edition());
         finished = host.pending();
-        steps = new Mailbox<>(host);
+        steps = new MessageQueue<>(host);
         machine = new JobMachine(options.rules(), units.count(), new Known());
         view = new JobView(machine, units.count(), this::nameOf);
         run = new LoopRun<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
@@ -486,7 +487,7 @@ public final class Job implements AutoCloseable {
 
     private void keep() {
         try {
-            for (Step step = steps.next(); step != null; step = steps.next()) {
+            for (Step step = steps.nextOrNull(); step != null; step = steps.nextOrNull()) {
                 step.run();
             }
         } catch (IOException e) {

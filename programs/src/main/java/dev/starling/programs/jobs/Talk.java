@@ -2,6 +2,7 @@ package dev.starling.programs.jobs;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -16,12 +17,12 @@ final class Talk implements AutoCloseable {
     private record Letter(Supplier<@Nullable WorkFrame> frame, Runnable written) {}
 
     private final Stream stream;
-    private final Mailbox<Letter> waiting;
+    private final MessageQueue<Letter> waiting;
 
     /** Writes from now on, on a thread of its own. */
     Talk(ProtocolHost host, Stream stream) {
         this.stream = stream;
-        waiting = new Mailbox<>(host);
+        waiting = new MessageQueue<>(host);
         host.apart("work with " + stream.connection().remote(), this::write);
     }
 
@@ -47,7 +48,7 @@ final class Talk implements AutoCloseable {
 
     private void write() {
         try (stream) {
-            for (Letter next = waiting.next(); next != null; next = waiting.next()) {
+            for (Letter next = waiting.nextOrNull(); next != null; next = waiting.nextOrNull()) {
                 WorkFrame made = next.frame.get();
                 if (made != null) {
                     byte[] frame = WorkCodec.encode(made);
