@@ -1,4 +1,5 @@
 /** Machines, the environment they run in, encodings and identities. Knows no protocol and no world. */
+@SuppressWarnings("module") // the targets of the qualified export are built later
 module dev.starling.core {
     requires static transitive org.jspecify;
     requires org.bouncycastle.provider;
@@ -6,6 +7,9 @@ module dev.starling.core {
     exports dev.starling.core;
     exports dev.starling.encoding;
     exports dev.starling.identity;
+    exports dev.starling.retry to
+            dev.starling.peer,
+            dev.starling.protocols;
     exports dev.starling.tables;
     exports dev.starling.text;
 }

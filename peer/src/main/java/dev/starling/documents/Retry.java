@@ -1,17 +1,18 @@
 package dev.starling.documents;
 
 import dev.starling.core.Env;
+import dev.starling.retry.Backoff;
 
 /** When to ask again for something that is missing: after a second, then ever more rarely. */
 final class Retry {
     private static final long FIRST_NS = 1_000_000_000L;
 
-    private final long longestNs;
-    private long waitNs;
+    private final Backoff backoff;
+    private int attempts;
     private long dueNs = Env.NEVER;
 
     Retry(long longestNs) {
-        this.longestNs = longestNs;
+        backoff = Backoff.exponential(FIRST_NS, longestNs);
     }
 
     /** To be asked every second. */
@@ -22,8 +23,8 @@ final class Retry {
         }
         boolean due = nowNs >= dueNs;
         if (due || dueNs == Env.NEVER) {
-            waitNs = due ? Math.min(2 * waitNs, longestNs) : FIRST_NS;
-            dueNs = nowNs + waitNs;
+            attempts = due ? attempts + 1 : 1;
+            dueNs = nowNs + backoff.delayNs(attempts);
         }
         return due;
     }

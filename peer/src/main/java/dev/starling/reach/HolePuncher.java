@@ -51,7 +51,7 @@ final class HolePuncher implements HostProtocol {
     /** Peers with whom it is being tried, each with the latest connection over a relay: an earlier one may have lost its way. */
     private final Map<PeerId, Long> trying = new HashMap<>();
 
-    private final Again again = new Again(/* soon= */ false);
+    private final PunchFailures again = new PunchFailures(/* soon= */ false);
     /** Those that we are dialing because they have asked us to: each once at a time. From any thread. */
     private final Set<PeerId> answering = ConcurrentHashMap.newKeySet();
 

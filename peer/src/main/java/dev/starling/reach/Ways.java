@@ -52,7 +52,7 @@ final class Ways implements HostProtocol {
 
     private boolean inviting;
     private final Map<PeerId, LinkLoop.Timer> retries = new HashMap<>();
-    private final Again again = new Again(/* soon= */ true);
+    private final PunchFailures again = new PunchFailures(/* soon= */ true);
     private final Bursts bursts = new Bursts();
 
     Ways(Paths paths, Sides sides) {

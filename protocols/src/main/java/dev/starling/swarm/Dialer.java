@@ -43,9 +43,9 @@ final class Dialer {
     private final Set<Race> starving = new LinkedHashSet<>();
 
     /** Addresses without a peer id: nobody answered there. With one: whoever answered is not that peer, or was silent. */
-    private final BackOff<Multiaddr> addresses;
+    private final DialFailures<Multiaddr> addresses;
 
-    private final BackOff<PeerId> peers;
+    private final DialFailures<PeerId> peers;
     private final RateTable<Multiaddr> probes;
     private final BlackHole blackHole;
     private long nextLink = 1;
@@ -65,8 +65,8 @@ final class Dialer {
         this.alarms = alarms;
         this.tally = tally;
         SwarmConfig.BackOff backOff = config.backOff();
-        addresses = new BackOff<>(backOff);
-        peers = new BackOff<>(backOff);
+        addresses = new DialFailures<>(backOff);
+        peers = new DialFailures<>(backOff);
         probes = new RateTable<>(1, backOff.probePeriodNs(), backOff.probeBurst(), backOff.entriesMax());
         blackHole = new BlackHole(backOff.blackHoleAfter());
     }

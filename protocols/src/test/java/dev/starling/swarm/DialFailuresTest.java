@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** What has failed is left alone for a while. */
-final class BackOffTest {
+final class DialFailuresTest {
     private static final PeerId PEER = SwarmNet.peer(50);
     private static final String ADDRESS = "/ip4/1.2.3.4/tcp/1";
 
@@ -28,7 +28,7 @@ final class BackOffTest {
 
     @Test
     void the_wait_doubles_up_to_a_most_and_ends_with_success() {
-        BackOff<String> backOff = new BackOff<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<String> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         long now = 0;
         List<Long> waits = new ArrayList<>();
@@ -50,7 +50,7 @@ final class BackOffTest {
 
     @Test
     void what_failed_long_ago_begins_anew() {
-        BackOff<String> backOff = new BackOff<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<String> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20; i++) {
             backOff.failed("a", i, random);
@@ -62,7 +62,7 @@ final class BackOffTest {
 
     @Test
     void the_table_has_a_limit() {
-        BackOff<Integer> backOff = new BackOff<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<Integer> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100_000; i++) {
             backOff.failed(i, 0, random);

@@ -1,23 +1,26 @@
 package dev.starling.swarm;
 
+import dev.starling.retry.Backoff;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * What has failed and is left alone for a while: twice as long each time, with jitter so that many who failed together do
- * not come again together. Forgotten when it works, or when it was left alone for as long again.
+ * The addresses or peers whose dials have failed, each with the end of its {@link Backoff}. An entry is removed when a dial succeeds,
+ * or when the longest delay has passed since its backoff ended.
  *
  * @param <K> keys with value equality
  */
-final class BackOff<K> {
+final class DialFailures<K> {
     private record Entry(int failures, long sinceNs, long untilNs) {}
 
     private final SwarmConfig.BackOff config;
+    private final Backoff backoff;
     /** The one that failed longest ago stands first. */
     private final Map<K, Entry> entries = new LinkedHashMap<>();
 
-    BackOff(SwarmConfig.BackOff config) {
+    DialFailures(SwarmConfig.BackOff config) {
+        backoff = Backoff.exponential(config.firstNs(), config.maxNs());
         this.config = config;
     }
 
@@ -36,12 +39,7 @@ final class BackOff<K> {
     void failed(K key, long nowNs, RandomGenerator random) {
         Entry before = entries.remove(key);
         int failures = before == null || forgotten(before, nowNs) ? 1 : Math.min(60, before.failures() + 1);
-        long waitNs = config.firstNs();
-        for (int i = 1; i < failures && waitNs < config.maxNs(); i++) {
-            waitNs = Math.min(2 * waitNs, config.maxNs());
-        }
-        // Three quarters to five quarters of the time.
-        long jitteredNs = waitNs - waitNs / 4 + random.nextLong(Math.max(1, waitNs / 2));
+        long jitteredNs = backoff.jitteredDelayNs(failures, random);
         entries.put(key, new Entry(failures, nowNs, nowNs + jitteredNs));
         sweep(nowNs);
     }
