@@ -1,8 +1,10 @@
 package dev.starling.net.quic;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tcp.DriverLoop;
 import dev.starling.net.tcp.Fault;
 import dev.starling.net.tcp.LinkCounts;
@@ -153,7 +155,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         } catch (IllegalArgumentException noInterface) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, Fault.text(noInterface), noInterface);
         } catch (CannotBind e) {
-            throw QuicFaults.cannotBind(address, wanted, e.problem());
+            throw BindErrors.quic(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e.problem()), e.problem());
         }
         Listening made = new QuicListening(this, socket, wanted);
         if (made.addresses().isEmpty()) {

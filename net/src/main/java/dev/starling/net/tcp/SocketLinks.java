@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsConfig;
@@ -7,6 +8,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebTls;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -303,7 +305,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         try {
             socket = loops.transport.server(wanted.family());
         } catch (RuntimeException e) {
-            throw BindFault.of(address, wanted, e);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e), e);
         }
         TcpListening listening = new TcpListening(this, loop, socket, wanted, acceptor);
         track(socket);
@@ -320,7 +322,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
             if (closing) {
                 throw closed();
             }
-            throw BindFault.of(address, wanted, problem);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(problem), problem);
         }
         return listening;
     }

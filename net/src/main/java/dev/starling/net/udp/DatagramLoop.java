@@ -7,6 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.core.Triage;
+import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
@@ -77,7 +78,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             first.add(sockets.open(number, listen, bufferBytes));
         } catch (IOException | RuntimeException e) {
             release();
-            throw BindProblem.of(listen, e);
+            throw BindErrors.udp(listen, e);
         }
     }
 
@@ -99,7 +100,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         try {
             loop = new DatagramLoop<>(name, options, clock);
         } catch (IOException | RuntimeException e) {
-            throw BindProblem.of(listen.isEmpty() ? ANY : listen.getFirst(), e);
+            throw BindErrors.udp(listen.isEmpty() ? ANY : listen.getFirst(), e);
         }
         listen.forEach(loop::bind);
         return loop;

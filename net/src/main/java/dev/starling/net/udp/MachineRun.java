@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
+import dev.starling.net.socket.BindErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ final class MachineRun<C, E> implements SocketTable.Sink {
             return new DatagramInput.SocketOpened<>(number, opening.open().local());
         } catch (IOException e) {
             counts.add(Count.SOCKET_FAILED);
-            return new DatagramInput.SocketFailed<>(number, BindProblem.reason(e));
+            return new DatagramInput.SocketFailed<>(number, BindErrors.reason(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.net.web;
 
+import dev.starling.net.socket.BindErrors;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -27,8 +28,7 @@ public final class ListeningSocket {
             return socket;
         } catch (IOException failed) {
             socket.close();
-            if (failed instanceof BindException
-                    && String.valueOf(failed.getMessage()).contains("in use")) {
+            if (failed instanceof BindException && BindErrors.isInUse(failed)) {
                 throw new LocalServer.PortTaken(port, failed);
             }
             throw failed;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.core.Endpoint;
+import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
 import java.net.SocketException;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-class BindProblemTest {
+class BindErrorsTest {
     private static PeerException refusal(Endpoint listen) {
         PeerException[] caught = new PeerException[1];
         assertThatExceptionOfType(PeerException.class)
@@ -42,9 +43,9 @@ class BindProblemTest {
 
     @Test
     void a_lack_of_descriptors_and_of_privileges_is_told_apart() {
-        assertThat(BindProblem.of(Endpoint.parse("127.0.0.1:0"), new SocketException("Too many open files")))
+        assertThat(BindErrors.udp(Endpoint.parse("127.0.0.1:0"), new SocketException("Too many open files")))
                 .hasMessageContaining("ulimit -n");
-        assertThat(BindProblem.of(Endpoint.parse("127.0.0.1:53"), new SocketException("Permission denied")))
+        assertThat(BindErrors.udp(Endpoint.parse("127.0.0.1:53"), new SocketException("Permission denied")))
                 .hasMessageContaining("below 1024");
     }
 
