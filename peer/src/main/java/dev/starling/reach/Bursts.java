@@ -11,7 +11,7 @@ import java.util.Map;
  * On the home loop.
  */
 final class Bursts {
-    /** One peer's are a second, 10 s, 1 and 5 minutes apart: see {@link Again}. */
+    /** One peer's are a second, 10 s, 1 and 5 minutes apart: see {@link PunchFailures}. */
     private static final int AT_ONE_ADDRESS_MAX = 5;
 
     private static final long REMEMBERED_NS = 600_000_000_000L;

@@ -2,9 +2,9 @@ package dev.starling.net.quic;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.tcp.DriverLoop;
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
 import dev.starling.net.tcp.Fault;
-import dev.starling.net.tcp.IoLoops;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
 import io.netty.buffer.ByteBuf;
@@ -101,7 +101,7 @@ final class QuicSocket {
         sender = new PacketSender(this);
         doorkeeper = new Doorkeeper(transport.options(), tokens, loop::nowNs);
         accepting = acceptor != null;
-        channel.config().setAllocator(IoLoops.buffers());
+        channel.config().setAllocator(EventLoops.buffers());
         channel.config().setOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
         channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);
         channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BURST_BYTES).maxMessagesPerRead(16));
@@ -164,7 +164,7 @@ final class QuicSocket {
     }
 
     private void prepare(QuicChannel connection) {
-        connection.config().setAllocator(IoLoops.buffers());
+        connection.config().setAllocator(EventLoops.buffers());
         connection.config().setOption(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, segments);
     }
 

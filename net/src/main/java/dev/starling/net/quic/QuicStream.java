@@ -2,7 +2,7 @@ package dev.starling.net.quic;
 
 import dev.starling.core.Env;
 import dev.starling.mux.MuxOutput;
-import dev.starling.net.tcp.IoLoops;
+import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -243,7 +243,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         if (last != null && last.writableBytes() >= bytes) {
             last.writeBytes(data);
         } else {
-            out.add(IoLoops.buffers().directBuffer(Math.max(bytes, PIECE_BYTES)).writeBytes(data));
+            out.add(EventLoops.buffers().directBuffer(Math.max(bytes, PIECE_BYTES)).writeBytes(data));
         }
         all.pushSoon(this);
     }

@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.DriverLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 

@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -83,7 +84,7 @@ final class FrameHead {
     /** A Close, Ping or Pong. */
     static ByteBuf control(int opcode, byte[] payload, boolean masked, int mask) {
         int headroom = headroom(masked);
-        ByteBuf frame = IoLoops.buffers().directBuffer(headroom + payload.length);
+        ByteBuf frame = EventLoops.buffers().directBuffer(headroom + payload.length);
         frame.setIndex(headroom, headroom).writeBytes(payload);
         seal(frame, opcode, masked, mask);
         return frame;

@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.EventLoops;
 import java.time.Duration;
 
 /**
@@ -25,7 +26,7 @@ public record LinkOptions(
         int upgradesMax) {
     /** For two cores as for many: a loop moves more than a gigabyte a second. */
     public static final LinkOptions DEFAULT = new LinkOptions(
-            Math.min(Runtime.getRuntime().availableProcessors(), 8),
+            EventLoops.DEFAULT_COUNT,
             false,
             true,
             1024,

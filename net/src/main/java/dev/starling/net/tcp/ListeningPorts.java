@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.core.IpAddress;
+import dev.starling.net.loop.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketProtocolFamily;

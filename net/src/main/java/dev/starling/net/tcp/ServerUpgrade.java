@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.DriverLoop;
 import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -49,7 +50,7 @@ final class ServerUpgrade extends Upgrade {
     void refuse(HttpException why) {
         driver.counts().upgradesRefused.increment();
         send(WsHandshake.refusal(why)).addListener(ChannelFutureListener.CLOSE);
-        Future<?> entry = loop.io.schedule(() -> channel.close(), REFUSAL_MS, TimeUnit.MILLISECONDS);
+        Future<?> entry = loop.io().schedule(() -> channel.close(), REFUSAL_MS, TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> entry.cancel(false));
     }
 

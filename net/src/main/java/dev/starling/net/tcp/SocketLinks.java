@@ -8,6 +8,9 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.Transport;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebTls;
 import dev.starling.peer.PeerException;
@@ -45,7 +48,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The byte links of one peer, on the loops that the peers of its world share. */
-public final class SocketLinks implements LinkDriver, ChannelFutureListener {
+public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
     private final LinkCounts counts = new LinkCounts();
     final UpgradeQueue upgrades;
     final ListeningPorts ports;
@@ -68,12 +71,12 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         int most = loops.options.receiveBytesMax();
         pieces = new AdaptiveRecvByteBufAllocator(512, Math.min(2048, most), most);
         views = new @Nullable DriverLoop[loops.options.loops()];
-        IoLoops.Loop first = loops.home();
+        EventLoops.Loop first = loops.home();
         home = view(first);
         turns.set(first.number());
     }
 
-    private synchronized DriverLoop view(IoLoops.Loop loop) {
+    private synchronized DriverLoop view(EventLoops.Loop loop) {
         DriverLoop view = views[loop.number()];
         if (view == null) {
             view = new DriverLoop(loop, loops.clock, this);
@@ -115,6 +118,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     /** Tells of code of ours, or of an application, that threw. */
+    @Override
     public void failed(String text, Throwable cause) {
         loops.failed(text, cause);
     }
@@ -124,7 +128,8 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     /** Whether nothing of the driver's user may run any more. */
-    boolean isSilent() {
+    @Override
+    public boolean isSilent() {
         return silent;
     }
 
@@ -186,7 +191,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
                 .setKeepAlive(true)
                 // By the kernel, or by whoever dials.
                 .setConnectTimeoutMillis(0)
-                .setAllocator(IoLoops.buffers())
+                .setAllocator(EventLoops.buffers())
                 .setRecvByteBufAllocator(pieces);
     }
 
@@ -310,9 +315,9 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         TcpListening listening = new TcpListening(this, loop, socket, wanted, acceptor);
         track(socket);
         socket.config().setOption(ChannelOption.SO_BACKLOG, options().backlog());
-        socket.config().setAllocator(IoLoops.buffers());
+        socket.config().setAllocator(EventLoops.buffers());
         socket.pipeline().addLast(listening);
-        ChannelFuture registered = loop.io.register(socket).awaitUninterruptibly();
+        ChannelFuture registered = loop.io().register(socket).awaitUninterruptibly();
         registered(socket);
         Throwable problem = registered.cause() == null ? bound(loop, socket, wanted) : registered.cause();
         if (problem != null) {
@@ -357,7 +362,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
             }
         }
         ServerSocketChannel probe = loops.transport.server(wanted.family());
-        ChannelFuture registered = loop.io.register(probe).awaitUninterruptibly();
+        ChannelFuture registered = loop.io().register(probe).awaitUninterruptibly();
         Throwable problem = registered.cause() == null
                 ? probe.bind(wanted.socket()).awaitUninterruptibly().cause()
                 : registered.cause();
@@ -458,7 +463,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         boolean interrupted = false;
         while (true) {
             try {
-                if (done.await(100, TimeUnit.MILLISECONDS) || of.stream().allMatch(loop -> loop.io.isTerminated())) {
+                if (done.await(100, TimeUnit.MILLISECONDS) || of.stream().allMatch(loop -> loop.io().isTerminated())) {
                     break;
                 }
             } catch (InterruptedException e) {

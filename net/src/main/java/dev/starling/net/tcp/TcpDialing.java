@@ -2,6 +2,8 @@ package dev.starling.net.tcp;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFuture;
@@ -85,14 +87,14 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             if (to.ws()) {
                 upgrade = new ClientUpgrade(driver, loop, made, this, to);
                 if (to.kind() == LinkAddress.Kind.WSS) {
-                    made.pipeline().addLast(driver.tls().dialed(IoLoops.buffers(), to.certified(), to.port()));
+                    made.pipeline().addLast(driver.tls().dialed(EventLoops.buffers(), to.certified(), to.port()));
                 }
                 made.pipeline().addLast(upgrade);
             } else {
                 link = new TcpLink(driver, loop, made);
                 made.pipeline().addLast(link);
             }
-            loop.io.register(made);
+            loop.io().register(made);
             driver.registered(made);
             if (from == null) {
                 made.connect(to.socket()).addListener(this);

@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.loop.DriverLoop;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;

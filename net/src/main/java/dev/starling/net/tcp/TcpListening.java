@@ -1,6 +1,8 @@
 package dev.starling.net.tcp;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 import io.netty.channel.ChannelHandlerContext;
@@ -59,7 +61,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
             DriverLoop to = driver.next();
             driver.configure(child);
             if (wanted.kind() == LinkAddress.Kind.WSS) {
-                child.pipeline().addLast(driver.tls().accepted(IoLoops.buffers(), loop.nowNs()));
+                child.pipeline().addLast(driver.tls().accepted(EventLoops.buffers(), loop.nowNs()));
             }
             child.pipeline()
                     .addLast(
@@ -81,7 +83,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
         if (channel.config().isAutoRead()) {
             channel.config().setAutoRead(false);
             long ns = driver.options().acceptPause().toNanos();
-            loop.io.schedule(() -> channel.config().setAutoRead(true), ns, TimeUnit.NANOSECONDS);
+            loop.io().schedule(() -> channel.config().setAutoRead(true), ns, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
@@ -37,7 +39,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     /** The connection stands; this side waits for the usual time, or some times longer. */
     final void begin(int timesLonger) {
         long ns = timesLonger * driver.options().upgradeTimeout().toNanos();
-        timeout = loop.io.schedule(
+        timeout = loop.io().schedule(
                 () -> fail(Fault.TIMEOUT, "the HTTP exchange took too long"), ns, TimeUnit.NANOSECONDS);
         channel.config().setAutoRead(true);
     }
@@ -93,7 +95,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     }
 
     final ChannelFuture send(String head) {
-        ByteBuf bytes = ByteBufUtil.writeAscii(IoLoops.buffers(), head);
+        ByteBuf bytes = ByteBufUtil.writeAscii(EventLoops.buffers(), head);
         driver.counts().bytesOut.add(bytes.readableBytes());
         return channel.writeAndFlush(bytes);
     }

@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.core.Env;
+import dev.starling.net.loop.DriverLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;
@@ -177,7 +178,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     /** After a while; what would come too late is not waited for, since it holds the whole link. */
     private void unlessClosed(Runnable task) {
-        Future<?> entry = loop.io.schedule(task, FAREWELL_NS, TimeUnit.NANOSECONDS);
+        Future<?> entry = loop.io().schedule(task, FAREWELL_NS, TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(closed -> entry.cancel(false));
     }
 }

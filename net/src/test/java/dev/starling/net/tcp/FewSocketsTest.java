@@ -2,6 +2,7 @@ package dev.starling.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.net.loop.Transport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -7,6 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.linktesting.Recorder;
 import dev.starling.net.HostAddresses;
+import dev.starling.net.loop.Transport;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;

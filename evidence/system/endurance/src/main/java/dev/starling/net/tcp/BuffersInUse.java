@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 
@@ -9,18 +10,18 @@ public final class BuffersInUse {
 
     /** Bytes of direct memory that somebody has and has not given back; what threads keep for later does not count. */
     public static long bytes() {
-        return IoLoops.buffers().pinnedDirectMemory();
+        return EventLoops.buffers().pinnedDirectMemory();
     }
 
     /** Bytes that the pool has from the system. */
     public static long poolBytes() {
-        PooledByteBufAllocator pool = IoLoops.buffers();
+        PooledByteBufAllocator pool = EventLoops.buffers();
         return pool.metric().usedDirectMemory() + pool.metric().usedHeapMemory();
     }
 
     /** Buffers ever handed out by the pool's arenas. */
     public static long allocations() {
-        return IoLoops.buffers().metric().directArenas().stream()
+        return EventLoops.buffers().metric().directArenas().stream()
                 .mapToLong(PoolArenaMetric::numAllocations)
                 .sum();
     }

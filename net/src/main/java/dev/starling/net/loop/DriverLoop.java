@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.loop;
 
 import dev.starling.core.Env;
 import dev.starling.net.udp.WorldClock;
@@ -13,12 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A loop as one driver's peers see it: once the driver is closed, nothing of theirs runs there any more. */
 public final class DriverLoop implements LinkLoop {
-    final EventLoop io;
-    private final IoLoops.Loop loop;
-    private final WorldClock clock;
-    private final SocketLinks driver;
+    /** The driver whose tasks run on the loop. */
+    public interface Owner {
+        /** Tests whether the driver is closed, so that its tasks and timers must not run. */
+        boolean isSilent();
 
-    DriverLoop(IoLoops.Loop loop, WorldClock clock, SocketLinks driver) {
+        /** Reports an exception that a task has thrown. */
+        void failed(String text, Throwable cause);
+    }
+
+    private final EventLoop io;
+    private final EventLoops.Loop loop;
+    private final WorldClock clock;
+    private final Owner driver;
+
+    /** Creates a driver's view of a loop. */
+    public DriverLoop(EventLoops.Loop loop, WorldClock clock, Owner driver) {
         this.loop = loop;
         this.clock = clock;
         this.driver = driver;
@@ -36,7 +46,7 @@ public final class DriverLoop implements LinkLoop {
     }
 
     /** Runs work of our own; false where the thread has ended. */
-    boolean submit(Runnable task) {
+    public boolean submit(Runnable task) {
         try {
             io.execute(task);
             return true;
@@ -60,7 +70,7 @@ public final class DriverLoop implements LinkLoop {
      * Counts down when whatever this loop had begun before is done, and the kernel has been asked for events since: the
      * JDK's channels let go of a closed socket only then.
      */
-    void round(CountDownLatch done) {
+    public void round(CountDownLatch done) {
         // A task set for later, even for now, is run in another round than the one that sets it.
         if (!submit(() -> io.schedule(done::countDown, 0, TimeUnit.NANOSECONDS))) {
             done.countDown();

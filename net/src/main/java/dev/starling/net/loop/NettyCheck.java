@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.loop;
 
 import dev.starling.peer.PeerException;
 import io.netty.util.Version;

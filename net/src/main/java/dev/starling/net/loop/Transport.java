@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.loop;
 
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
@@ -21,37 +21,37 @@ import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.spi.SelectorProvider;
 
-/** The two ways to sockets. */
-enum Transport {
+/** The socket implementations of Netty that Starling uses. */
+public enum Transport {
     NIO {
         @Override
-        DatagramChannel datagrams(SocketProtocolFamily family) {
+        public DatagramChannel datagrams(SocketProtocolFamily family) {
             return new NioDatagramChannel(SelectorProvider.provider(), family);
         }
 
         @Override
-        IoHandlerFactory handlers() {
+        public IoHandlerFactory handlers() {
             return NioIoHandler.newFactory();
         }
 
         @Override
-        SocketChannel channel(SocketProtocolFamily family) {
+        public SocketChannel channel(SocketProtocolFamily family) {
             return new NioSocketChannel(SelectorProvider.provider(), family);
         }
 
         @Override
-        ServerSocketChannel server(SocketProtocolFamily family) {
+        public ServerSocketChannel server(SocketProtocolFamily family) {
             return new NioServerSocketChannel(SelectorProvider.provider(), family);
         }
 
         @Override
-        void share(Channel socket) {
+        public void share(Channel socket) {
             socket.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         }
     },
     EPOLL {
         @Override
-        DatagramChannel datagrams(SocketProtocolFamily family) {
+        public DatagramChannel datagrams(SocketProtocolFamily family) {
             EpollDatagramChannel channel = new EpollDatagramChannel(family);
             if (family == SocketProtocolFamily.INET6) {
                 channel.config().setOption(IPV6_V6ONLY, 1);
@@ -60,18 +60,18 @@ enum Transport {
         }
 
         @Override
-        IoHandlerFactory handlers() {
+        public IoHandlerFactory handlers() {
             return EpollIoHandler.newFactory();
         }
 
         @Override
-        SocketChannel channel(SocketProtocolFamily family) {
+        public SocketChannel channel(SocketProtocolFamily family) {
             return new EpollSocketChannel(family);
         }
 
         // IPv6 only, so that a peer can listen on both families at one port; the JDK cannot say that.
         @Override
-        ServerSocketChannel server(SocketProtocolFamily family) {
+        public ServerSocketChannel server(SocketProtocolFamily family) {
             EpollServerSocketChannel channel = new EpollServerSocketChannel(family);
             if (family == SocketProtocolFamily.INET6) {
                 channel.config().setOption(IPV6_V6ONLY, 1);
@@ -80,13 +80,13 @@ enum Transport {
         }
 
         @Override
-        void share(Channel socket) {
+        public void share(Channel socket) {
             socket.config().setOption(SO_REUSEPORT, 1);
         }
     };
 
     /** Whether several sockets of one user may have one port, as on Linux and macOS. */
-    static final boolean SHARES_PORTS = sharesPorts();
+    public static final boolean SHARES_PORTS = sharesPorts();
 
     /** Linux: level IPPROTO_IPV6, option 26. */
     private static final IntegerUnixChannelOption IPV6_V6ONLY = new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
@@ -95,17 +95,17 @@ enum Transport {
     private static final IntegerUnixChannelOption SO_REUSEPORT =
             new IntegerUnixChannelOption("SO_REUSEPORT_OF_ALL", 1, 15);
 
-    abstract IoHandlerFactory handlers();
+    public abstract IoHandlerFactory handlers();
 
     /** A new socket, neither bound nor registered. */
-    abstract SocketChannel channel(SocketProtocolFamily family);
+    public abstract SocketChannel channel(SocketProtocolFamily family);
 
-    abstract ServerSocketChannel server(SocketProtocolFamily family);
+    public abstract ServerSocketChannel server(SocketProtocolFamily family);
 
-    abstract DatagramChannel datagrams(SocketProtocolFamily family);
+    public abstract DatagramChannel datagrams(SocketProtocolFamily family);
 
     /** Lets others that say so, too, have the same port. */
-    abstract void share(Channel socket);
+    public abstract void share(Channel socket);
 
     private static boolean sharesPorts() {
         try (java.nio.channels.SocketChannel any = java.nio.channels.SocketChannel.open()) {
@@ -119,7 +119,7 @@ enum Transport {
      * Epoll where this Linux has it and the process may load native code ({@code --enable-native-access}); a library
      * that went ahead without would make the JVM warn on stderr.
      */
-    static Transport best(boolean epollWanted) {
+    public static Transport best(boolean epollWanted) {
         boolean permitted = epollWanted && Epoll.class.getModule().isNativeAccessEnabled();
         return permitted && Epoll.isAvailable() ? EPOLL : NIO;
     }

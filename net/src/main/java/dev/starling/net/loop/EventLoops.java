@@ -1,0 +1,136 @@
+package dev.starling.net.loop;
+
+import dev.starling.net.socket.BindErrors;
+import dev.starling.net.udp.BufferedSecureRandom;
+import dev.starling.peer.PeerException;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The event loops of a world: daemon threads named {@code starling-io-N}, each started when it is first needed. Thread-safe. */
+public final class EventLoops implements AutoCloseable {
+    /** The number of loops that a world has unless its options say otherwise. */
+    public static final int DEFAULT_COUNT = Math.min(Runtime.getRuntime().availableProcessors(), 8);
+
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Transport transport;
+    private final @Nullable Loop[] loops;
+    private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+    private boolean closed;
+
+    /** One event loop, and a random generator that only its thread uses. */
+    public record Loop(int number, EventLoop io, RandomGenerator random) {}
+
+    /** Creates the pool without starting a thread. */
+    public EventLoops(Transport transport, int count) {
+        this.transport = transport;
+        loops = new @Nullable Loop[count];
+    }
+
+    /** Returns the loop with this index, modulo the number of loops. */
+    public synchronized Loop loop(int index) {
+        int number = Math.floorMod(index, loops.length);
+        if (closed) {
+            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
+        }
+        Loop loop = loops[number];
+        if (loop == null) {
+            loop = new Loop(number, start(number), new BufferedSecureRandom());
+            loops[number] = loop;
+        }
+        return loop;
+    }
+
+    private EventLoop start(int number) {
+        try {
+            return new SingleThreadIoEventLoop(null, threads(number), transport.handlers());
+        } catch (RuntimeException e) {
+            throw new PeerException(
+                    PeerException.Code.CANNOT_BIND,
+                    "cannot begin to watch sockets: " + BindErrors.reason(e)
+                            + "; a loop needs three file descriptors (see: ulimit -n)",
+                    e);
+        }
+    }
+
+    /** Netty's own thread class releases its cached buffers when the thread ends. */
+    private ThreadFactory threads(int number) {
+        return task -> {
+            Thread thread = new FastThreadLocalThread(task, "starling-io-" + number);
+            thread.setDaemon(true);
+            threads.add(thread);
+            return thread;
+        };
+    }
+
+    /** Returns the allocator for socket buffers, which is pooled whatever Netty's default is. */
+    public static PooledByteBufAllocator buffers() {
+        return Pool.BUFFERS;
+    }
+
+    /** One for the process: its chunks outlive worlds. */
+    private static final class Pool {
+        private static final int PAGE_BYTES = 8192;
+        /** No heap arenas: sockets need direct buffers, and nothing else is allocated here. */
+        private static final PooledByteBufAllocator BUFFERS = new PooledByteBufAllocator(
+                true,
+                0,
+                DEFAULT_COUNT,
+                PAGE_BYTES,
+                PooledByteBufAllocator.defaultMaxOrder(),
+                PooledByteBufAllocator.defaultSmallCacheSize(),
+                PooledByteBufAllocator.defaultNormalCacheSize(),
+                false);
+    }
+
+    /** Stops the threads and waits for them. Idempotent. Must not be called on a loop. */
+    @Override
+    public void close() {
+        List<EventLoop> running = new ArrayList<>();
+        synchronized (this) {
+            closed = true;
+            for (Loop loop : loops) {
+                if (loop != null) {
+                    running.add(loop.io());
+                }
+            }
+        }
+        for (EventLoop loop : running) {
+            if (loop.inEventLoop()) {
+                throw new IllegalStateException("a loop cannot wait for its own end; close from another thread");
+            }
+            loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        boolean interrupted = false;
+        for (Thread thread : threads) {
+            interrupted |= join(thread);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for the thread, because a loop reports its termination while the thread is still releasing buffers. */
+    private static boolean join(Thread thread) {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                thread.join();
+                return interrupted;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+    }
+}
