@@ -9,8 +9,10 @@ module dev.starling.net {
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
+    requires io.netty.codec;
     requires io.netty.codec.classes.quic;
     requires io.netty.codec.dns;
+    requires io.netty.codec.http;
     requires io.netty.resolver.dns;
     requires java.net.http;
     requires jdk.httpserver;

@@ -9,6 +9,10 @@ module dev.starling.peer {
     exports dev.starling.documents;
     exports dev.starling.peer;
     exports dev.starling.peer.host;
+    exports dev.starling.peer.http to
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.programs;
     exports dev.starling.peer.link;
     exports dev.starling.peer.protocol;
     exports dev.starling.reach;
