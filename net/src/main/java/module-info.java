@@ -14,8 +14,6 @@ module dev.starling.net {
     requires io.netty.codec.dns;
     requires io.netty.codec.http;
     requires io.netty.resolver.dns;
-    requires java.net.http;
-    requires jdk.httpserver;
     requires jdk.zipfs; // folders of magic-wormhole come as zip files, with modes
 
     exports dev.starling.net;

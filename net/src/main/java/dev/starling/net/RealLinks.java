@@ -6,10 +6,12 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.net.http.ProxySettings;
 import dev.starling.net.quic.QuicTransport;
 import dev.starling.net.tcp.SocketLinks;
 import dev.starling.net.web.TextClient;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -21,15 +23,17 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
 import java.net.URI;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All ways in which a peer connects in the real world: TCP and WebSockets, and QUIC from its first address on. A peer that meets none
  * loads nothing of QUIC; where this machine has none, it is told so once and goes on without.
  */
-final class RealLinks implements LinkDriver {
+final class RealLinks implements LinkDriver, ProxyDialer {
     private final SocketLinks sockets;
     private final Identity identity;
     private @Nullable QuicTransport quic;
@@ -156,6 +160,12 @@ final class RealLinks implements LinkDriver {
     @Override
     public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
         return sockets.resolve(address, answer);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return sockets.dialThroughProxy(new ProxySettings(System.getenv()), host, port, allowed, connected, failure);
     }
 
     @Override

@@ -20,9 +20,9 @@
  * handler; for a world up to eight more that move byte streams. A machine is touched by its loop only. Everything that
  * waits in between is bounded, and what is dropped is counted in {@code Peer.status().counters()} under {@code net.…}.
  *
- * <p>The rooms behind: {@code udp} (datagrams and their loops), {@code tcp} and {@code quic} (byte streams), {@code tls} (certificates of
- * web sites), {@code discovery} (names, multicast DNS), {@code store} (files). None is exported but {@code web}, a server for pages on this
- * machine.
+ * <p>The internal packages are {@code udp} (datagrams and their loops), {@code tcp} and {@code quic} (byte streams), {@code loop} (their
+ * event loops), {@code socket} (bind errors), {@code http}, {@code websocket}, {@code tls} (web certificates), {@code discovery} (DNS and
+ * multicast DNS) and {@code store} (persistent state). {@code web} and {@code files} are exported.
  */
 @NullMarked
 package dev.starling.net;

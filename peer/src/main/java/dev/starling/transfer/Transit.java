@@ -7,6 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -172,12 +173,21 @@ final class Transit implements AutoCloseable {
             reasons.add(place + " is no address");
             return;
         }
-        dialings.add(host.dialPlainly(address, link -> reached(link, place, relayed), (code, reason) -> {
+        Dialing.Failure failure = (code, reason) -> {
             reasons.addIfAbsent(reason);
             if (relayed) {
                 host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
             }
-        }));
+        };
+        // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the name.
+        dialings.add(ProxyDialer.of(host)
+                .dialThroughProxy(
+                        place.host(),
+                        place.port(),
+                        ip -> isOwnRelay(place) || !machine.refuses(ip.toString()),
+                        link -> connected(link, place, relayed),
+                        failure)
+                .orElseGet(() -> host.dialPlainly(address, link -> reached(link, place, relayed), failure)));
     }
 
     private boolean isOwnRelay(Hints.Place place) {
@@ -197,6 +207,10 @@ final class Transit implements AutoCloseable {
             unwanted.abort();
             return unwanted;
         }
+        return connected(link, place, relayed);
+    }
+
+    private LinkHandler connected(Link link, Hints.Place place, boolean relayed) {
         if (!relayed) {
             hasReached = true;
         }

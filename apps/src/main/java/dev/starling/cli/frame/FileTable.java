@@ -2,6 +2,7 @@ package dev.starling.cli.frame;
 
 import dev.starling.transfer.Contents;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A page on which people of the same network fetch files and leave some; open until it is closed. */
@@ -38,7 +39,8 @@ public interface FileTable extends AutoCloseable {
      * @param contents to be fetched; null for nothing
      * @param text to be read; empty for none
      * @param into the folder for what people leave
+     * @param hostNames the public DNS names that the page may be requested by
      */
     record Plan(
-            String host, int port, String code, @Nullable Contents contents, String text, Path into, Watch watch) {}
+            String host, int port, String code, @Nullable Contents contents, String text, Path into, Set<String> hostNames, Watch watch) {}
 }

@@ -243,7 +243,8 @@ public final class RealWorlds implements Worlds {
                     new FilePage.Settings(
                             plan.host(), plan.port(), plan.code(), ownName(), plan.into(), new Watching(plan.watch())),
                     plan.contents(),
-                    plan.text());
+                    plan.text(),
+                    plan.hostNames());
             return new OpenTable(page);
         } catch (IOException e) {
             throw new CommandFailed("cannot listen at " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()

@@ -125,10 +125,16 @@ final class MeetingPlace {
         } catch (IllegalArgumentException e) {
             uri = URI.create("");
         }
-        if (!("ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme())) || uri.getHost() == null) {
+        if (!("ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme())) || !hasHost(uri)) {
             throw command.usage("\"" + url + "\" is no mailbox server; one is like ws://192.0.2.7:4000/v1");
         }
         return uri;
+    }
+
+    /** {@link URI} reports no host for a name with an underscore, which containers often have. */
+    private static boolean hasHost(URI uri) {
+        String authority = uri.getRawAuthority();
+        return uri.getHost() != null || (authority != null && authority.matches("[\\w.-]+(:[0-9]{1,5})?"));
     }
 
     private static Hints.Place place(String helper, CliCommand command) {

@@ -18,6 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,8 +51,15 @@ final class PageOptions {
             names = "--into",
             paramLabel = "DIR",
             order = 7,
-            description = "Where that lands what people leave on --page. Default: the current folder.")
+            description = "Where uploads to --page are saved. Default: the current folder.")
     private @Nullable Path into;
+
+    @Option(
+            names = "--allow-host",
+            paramLabel = "NAME",
+            order = 8,
+            description = "Also serve --page under this public DNS name; may be repeated.")
+    private List<String> hostNames = new ArrayList<>();
 
     PageOptions() {}
 
@@ -61,6 +71,15 @@ final class PageOptions {
     void check(CliCommand command) {
         if (!wanted && (port != null || into != null)) {
             throw command.usage((port != null ? "--port" : "--into") + " goes with --page");
+        }
+        if (!wanted && !hostNames.isEmpty()) {
+            throw command.usage("--allow-host goes with --page");
+        }
+        for (String name : hostNames) {
+            if (!name.matches("[\\w-][\\w.-]{0,253}")) {
+                throw command.usage("--allow-host takes an ASCII DNS name without a scheme or port, such as"
+                        + " files.example.org, not \"" + name + "\"");
+            }
         }
         if (port != null && (port < 0 || port > 65_535)) {
             throw command.usage("--port is 0 to 65535, not " + port);
@@ -82,6 +101,7 @@ final class PageOptions {
                 contents,
                 text,
                 into == null ? Path.of("") : into,
+                Set.copyOf(hostNames),
                 new Told(console, done));
         try (FileTable table = command.shell().worlds().table(plan)) {
             tell(command, console, table.port(), code);

@@ -8,10 +8,13 @@ import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -185,6 +188,26 @@ class SendCommandsTest {
         assertThat(into.resolve("nest.txt")).hasContent("hay!");
         assertThat(sent.lines().stream().map(line -> (String) Json.object(line).get("event")))
                 .containsExactly("page", "left", "given", "sent");
+    }
+
+    @Test
+    @Tag("system")
+    void a_page_is_served_under_an_allowed_public_name_only() throws IOException, InterruptedException {
+        Running sending = new Cli().start("send", "--page", "--port", "0", "--allow-host", "files.test", "--json");
+        int port = ((Number) Json.object(sending.firstLine()).get("port")).intValue();
+        assertThat(requestPage(port, "files.test")).startsWith("HTTP/1.1 200 ");
+        assertThat(requestPage(port, "other.test")).startsWith("HTTP/1.1 403 ").contains("--allow-host");
+        sending.stop();
+        assertThat(new Cli().call("send", "--page", "--allow-host", "https://files.test").err())
+                .contains("without a scheme or port");
+    }
+
+    private static String requestPage(int port, String host) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getByName("127.0.0.1"), port)) {
+            String request = "GET / HTTP/1.1\r\nHost: " + host + "\r\nOrigin: https://" + host + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

@@ -42,11 +42,18 @@ public final class RequestGuard {
 
     /** For a server that people reach by an IP address or by a name of their local network, and that only its own page may use. */
     public static RequestGuard forLocalNetwork() {
+        return forLocalNetwork(Set.of());
+    }
+
+    /** Like {@link #forLocalNetwork()}, but also accepts the given DNS names as the host, with any port. */
+    public static RequestGuard forLocalNetwork(Set<String> names) {
         return new RequestGuard(
-                host -> isAddress(host)
-                        || LOCAL_NAME
-                                .matcher(lowerCase(host).replaceFirst(PORT + "$", ""))
-                                .matches(),
+                host -> {
+                    String name = lowerCase(host).replaceFirst(PORT + "$", "");
+                    return isAddress(host)
+                            || LOCAL_NAME.matcher(name).matches()
+                            || names.stream().anyMatch(name::equalsIgnoreCase);
+                },
                 origin -> false);
     }
 

@@ -1,10 +1,12 @@
 package dev.starling.net.page;
 
 import dev.starling.core.Bytes;
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpExchange;
+import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.RequestGuard;
 import dev.starling.net.http.RequestTarget;
-import dev.starling.net.tcp.WebConnection;
-import dev.starling.net.tcp.WebExchange;
+import dev.starling.net.http.ServerLimits;
 import dev.starling.net.web.ListeningSocket;
 import dev.starling.net.web.LocalServer;
 import dev.starling.net.web.Token;
@@ -15,9 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +47,7 @@ public final class FilePage implements AutoCloseable {
     private static final int GUESSES_OF_ONE_MAX = 10;
 
     private static final int GUESSES_MAX = 100;
-    private static final RequestGuard GUARD = RequestGuard.forLocalNetwork();
-    private static final long LOOK_MS = 10_000;
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -81,23 +83,21 @@ public final class FilePage implements AutoCloseable {
      */
     public record Settings(String host, int port, String code, String from, Path into, Watch watch) {}
 
-    private final ServerSocket listening;
+    private final HttpServer server;
+    private final RequestGuard guard;
     private final Settings settings;
     private final String text;
     private final GivenFiles given;
     private final LeftFiles left;
-    private final Set<WebExchange> exchanges = ConcurrentHashMap.newKeySet();
-    /** Sockets by address, from the first byte on. */
-    private final Map<InetAddress, Integer> connections = new ConcurrentHashMap<>();
-
     private final AtomicInteger refused = new AtomicInteger();
 
     private final Map<String, Person> people = new ConcurrentHashMap<>();
     private final Map<InetAddress, Integer> guesses = new HashMap<>();
     private int allGuesses;
 
-    private FilePage(ServerSocket listening, Settings settings, @Nullable Contents contents, String text) {
-        this.listening = listening;
+    private FilePage(ServerSocket listening, Settings settings, @Nullable Contents contents, String text, Set<String> hostNames) {
+        guard = RequestGuard.forLocalNetwork(hostNames);
+        server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_FROM_ONE_MAX));
         this.settings = settings;
         this.text = text;
         given = new GivenFiles(contents, settings.watch());
@@ -112,16 +112,21 @@ public final class FilePage implements AutoCloseable {
      * @throws LocalServer.PortTaken when somebody else listens there
      */
     public static FilePage open(Settings settings, @Nullable Contents contents, String text) throws IOException {
+        return open(settings, contents, text, Set.of());
+    }
+
+    /** Like {@link #open(Settings, Contents, String)}, but also accepts these public DNS names in the Host header. */
+    public static FilePage open(Settings settings, @Nullable Contents contents, String text, Set<String> hostNames) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
-        FilePage page = new FilePage(socket, settings, contents, text);
-        Thread.ofVirtual().name("file page " + page.port()).start(page::accept);
-        Thread.ofVirtual().name("file page's watch").start(page::look);
+        FilePage page = new FilePage(socket, settings, contents, text, hostNames);
+        page.server.start("file page", page.new Requests());
+        Thread.ofVirtual().name("file page reporter").start(page::reportRefusals);
         return page;
     }
 
     /** Where it listens. */
     public int port() {
-        return listening.getLocalPort();
+        return server.port();
     }
 
     /** Whether somebody is leaving a file just now. */
@@ -129,45 +134,10 @@ public final class FilePage implements AutoCloseable {
         return left.isTaking();
     }
 
-    private void accept() {
-        while (!listening.isClosed()) {
-            try {
-                Socket socket = listening.accept();
-                InetAddress address = socket.getInetAddress();
-                int own = connections.merge(address, 1, Integer::sum);
-                int all = connections.values().stream()
-                        .mapToInt(Integer::intValue)
-                        .sum();
-                if (all > CONNECTIONS_MAX || own > CONNECTIONS_FROM_ONE_MAX) {
-                    refused.incrementAndGet();
-                    gone(address);
-                    socket.close();
-                    continue;
-                }
-                Thread.ofVirtual().name("browser").start(() -> serve(socket, address));
-            } catch (IOException closedOrShortOfSomething) {
-                pause(10);
-            }
-        }
-    }
-
-    private void gone(InetAddress address) {
-        connections.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
-    }
-
-    private static void pause(long ms) {
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Who takes nothing any more is not waited for; who was refused is told of now and then, however often that was. */
-    private void look() {
-        while (!listening.isClosed()) {
-            pause(LOOK_MS);
-            exchanges.stream().filter(WebExchange::isStuck).forEach(FilePage::end);
+    /** Reports refused connections in batches, so that a flood does not fill the terminal. */
+    private void reportRefusals() {
+        while (server.isListening()) {
+            LockSupport.parkNanos(REPORT_INTERVAL.toNanos());
             int count = refused.getAndSet(0);
             if (count > 0) {
                 settings.watch().problem("too many connections at once; " + count + " were refused");
@@ -175,56 +145,38 @@ public final class FilePage implements AutoCloseable {
         }
     }
 
-    private static void end(WebExchange exchange) {
-        try {
-            exchange.close();
-        } catch (IOException gone) {
-            // So it is.
+    private final class Requests implements HttpServer.Handler {
+        @Override
+        public void handle(HttpExchange exchange) throws IOException, HttpException {
+            exchange.requireHost();
+            exchange.requireKnownLength();
+            try {
+                answer(exchange);
+            } catch (PeerException e) {
+                settings.watch().problem(String.valueOf(e.getMessage()));
+            }
         }
-    }
 
-    private void serve(Socket socket, InetAddress address) {
-        try (socket) {
-            attend(socket);
-        } catch (PeerException e) {
-            settings.watch().problem(String.valueOf(e.getMessage()));
-        } catch (IOException gone) {
-            // He asks again if he still wants it.
-        } finally {
-            gone(address);
-        }
-    }
-
-    private void attend(Socket socket) throws IOException {
-        WebExchange exchange;
-        try {
-            exchange = WebExchange.of(socket);
-        } catch (WebConnection.Refused wrong) {
-            WebExchange.refuse(socket, wrong);
-            return;
-        }
-        exchanges.add(exchange);
-        try {
-            answer(exchange);
-        } finally {
-            exchanges.remove(exchange);
+        @Override
+        public void overloaded() {
+            refused.incrementAndGet();
         }
     }
 
     // ---- what is asked for
 
-    private void answer(WebExchange exchange) throws IOException {
+    private void answer(HttpExchange exchange) throws IOException {
         String host = exchange.header("host").orElse("");
         // HTTP/1.0 has no Host header, and no browser uses it.
-        if (!host.isEmpty() && !GUARD.allowsHost(host)) {
+        if (!host.isEmpty() && !guard.allowsHost(host)) {
             say(
                     exchange,
                     403,
-                    "This page is not served under that name. Open it by the address that the sender shows.");
+                    "This page is not served under that name. Open it by the address that the sender shows, or ask the sender to allow the name with --allow-host.");
             return;
         }
         if (exchange.header("origin")
-                .filter(origin -> !GUARD.allowsOrigin(origin, host) && !origin.equals("https://" + host))
+                .filter(origin -> !guard.allowsOrigin(origin, host) && !origin.equals("https://" + host))
                 .isPresent()) {
             say(exchange, 403, "Requests from other pages are not answered.");
             return;
@@ -253,14 +205,14 @@ public final class FilePage implements AutoCloseable {
         }
     }
 
-    static void say(WebExchange exchange, int status, String text) throws IOException {
-        exchange.answer(status, headers("text/plain; charset=utf-8"), text.getBytes(StandardCharsets.UTF_8));
+    static void say(HttpExchange exchange, int status, String text) throws IOException {
+        exchange.respond(status, headers("text/plain; charset=utf-8"), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void onlyRead(WebExchange exchange) throws IOException {
+    private static void onlyRead(HttpExchange exchange) throws IOException {
         Map<String, String> headers = headers("text/plain; charset=utf-8");
         headers.put("Allow", "GET, HEAD");
-        exchange.answer(405, headers, Bytes.utf8("this is to be read").toArray());
+        exchange.respond(405, headers, Bytes.utf8("this is to be read").toArray());
     }
 
     static Map<String, String> headers(String type) {
@@ -278,7 +230,7 @@ public final class FilePage implements AutoCloseable {
     }
 
     /** Names have letters alone, so that no path leads elsewhere. */
-    private static void file(WebExchange exchange, String name) throws IOException {
+    private static void file(HttpExchange exchange, String name) throws IOException {
         byte[] file = null;
         if (name.matches("[a-z]{1,20}\\.(html|js|css|svg)")) {
             try (InputStream in = FilePage.class.getResourceAsStream(name)) {
@@ -288,13 +240,13 @@ public final class FilePage implements AutoCloseable {
         if (file == null) {
             say(exchange, 404, "there is nothing here");
         } else {
-            exchange.answer(
+            exchange.respond(
                     200, headers(TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "text/plain")), file);
         }
     }
 
     /** A code as people type it; the header is one that a stranger's page cannot send without our leave. */
-    private void enter(WebExchange exchange) throws IOException {
+    private void enter(HttpExchange exchange) throws IOException {
         if (!exchange.method().equals("POST") || exchange.header("x-starling").isEmpty()) {
             say(exchange, 400, "the code is said by the page itself");
             return;
@@ -357,12 +309,7 @@ public final class FilePage implements AutoCloseable {
     /** Frees the port, and ends what is under way. What people have begun to leave stays, to be gone on with. */
     @Override
     public void close() {
-        try {
-            listening.close();
-        } catch (IOException e) {
-            // It listens no more in any case.
-        }
-        List.copyOf(exchanges).forEach(FilePage::end);
+        server.close();
         left.close();
     }
 

@@ -1,8 +1,8 @@
 package dev.starling.net.page;
 
+import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Person;
 import dev.starling.net.page.FilePage.Watch;
-import dev.starling.net.tcp.WebExchange;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
@@ -79,7 +79,7 @@ final class GivenFiles {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    void answer(WebExchange exchange, String which, Person person) throws IOException {
+    void answer(HttpExchange exchange, String which, Person person) throws IOException {
         Contents all = contents;
         if (all != null && which.equals(ZIP)) {
             zip(exchange, all, person);
@@ -100,7 +100,7 @@ final class GivenFiles {
         return headers;
     }
 
-    private void file(WebExchange exchange, Contents all, int number, Person person) throws IOException {
+    private void file(HttpExchange exchange, Contents all, int number, Person person) throws IOException {
         File file = files.get(number);
         long bytes = file.entry.bytes();
         Map<String, String> headers = headers(file.entry.path());
@@ -113,14 +113,14 @@ final class GivenFiles {
         Part part = same ? part(exchange.header("range").orElse(""), bytes) : new Part(0, bytes);
         if (part == null) {
             headers.put("Content-Range", "bytes */" + bytes);
-            exchange.answer(416, headers, new byte[0]);
+            exchange.respond(416, headers, new byte[0]);
             return;
         }
         boolean whole = part.from == 0 && part.to == bytes;
         if (!whole) {
             headers.put("Content-Range", "bytes " + part.from + "-" + (part.to - 1) + "/" + bytes);
         }
-        OutputStream out = exchange.answer(whole ? 200 : 206, headers, part.to - part.from);
+        OutputStream out = exchange.respond(whole ? 200 : 206, headers, part.to - part.from);
         if (exchange.method().equals("HEAD")) {
             return;
         }
@@ -132,7 +132,7 @@ final class GivenFiles {
                 part.to - part.from,
                 out,
                 done -> person.has(number, part.from, Math.min(part.from + done, part.to - 1), bytes));
-        if (exchange.isTaken() && person.has(number, part.from, part.to, bytes)) {
+        if (exchange.awaitDelivery() && person.has(number, part.from, part.to, bytes)) {
             watch.gave(file.entry.path(), bytes, person.who);
             tellAll(person);
         }
@@ -170,11 +170,11 @@ final class GivenFiles {
         }
     }
 
-    private void zip(WebExchange exchange, Contents all, Person person) throws IOException {
+    private void zip(HttpExchange exchange, Contents all, Person person) throws IOException {
         Listing listing = all.listing();
         // Closed only where all of it is there: a browser takes an end for the end.
         ZipOutputStream zip = new ZipOutputStream(
-                new BufferedOutputStream(exchange.answer(headers(listing.name() + ".zip")), BUFFER_BYTES));
+                new BufferedOutputStream(exchange.respondChunked(headers(listing.name() + ".zip")), BUFFER_BYTES));
         // What people send is mostly packed already, and the network is near.
         zip.setLevel(Deflater.NO_COMPRESSION);
         String root = listing.folder() ? listing.name() + "/" : "";
@@ -188,7 +188,7 @@ final class GivenFiles {
             at += entry.bytes();
         }
         zip.close();
-        if (exchange.isTaken() && !exchange.method().equals("HEAD")) {
+        if (exchange.awaitDelivery() && !exchange.method().equals("HEAD")) {
             watch.gave(listing.name() + ".zip", listing.bytes(), person.who);
             person.hasAll();
             tellAll(person);

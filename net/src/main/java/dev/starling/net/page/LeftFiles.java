@@ -1,9 +1,9 @@
 package dev.starling.net.page;
 
 import dev.starling.net.files.DownloadFolder;
+import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Person;
 import dev.starling.net.page.FilePage.Watch;
-import dev.starling.net.tcp.WebExchange;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -39,7 +39,7 @@ final class LeftFiles implements AutoCloseable {
         volatile long done;
         /** The connection by which it comes; the last one counts. */
         @Nullable
-        WebExchange by;
+        HttpExchange by;
         /** Nothing more is written here: it is there as a whole, or has to be begun anew. */
         volatile boolean ended;
 
@@ -64,7 +64,7 @@ final class LeftFiles implements AutoCloseable {
         this.watch = watch;
     }
 
-    void answer(WebExchange exchange, Map<String, String> query, Person person) throws IOException {
+    void answer(HttpExchange exchange, Map<String, String> query, Person person) throws IOException {
         String name = query.getOrDefault("name", "");
         long bytes = number(query, "bytes");
         long modifiedMs = number(query, "modified");
@@ -148,7 +148,7 @@ final class LeftFiles implements AutoCloseable {
         return coming.values().stream().anyMatch(one -> one.target.equals(target));
     }
 
-    private void take(WebExchange exchange, Which which, Coming file, long from, Person person) throws IOException {
+    private void take(HttpExchange exchange, Which which, Coming file, long from, Person person) throws IOException {
         takeOver(file, exchange);
         String where = null;
         try {
@@ -170,7 +170,7 @@ final class LeftFiles implements AutoCloseable {
     }
 
     /** Where it is, once all has come. What cannot be written is looked at anew when it is asked for again. */
-    private String whole(WebExchange exchange, Which which, Coming file) throws IOException {
+    private String whole(HttpExchange exchange, Which which, Coming file) throws IOException {
         try {
             write(exchange.body(), file, which.bytes);
             String where = file.part.finish();
@@ -184,8 +184,8 @@ final class LeftFiles implements AutoCloseable {
     }
 
     /** He may have begun anew before the old connection has noticed. */
-    private synchronized void takeOver(Coming file, WebExchange exchange) throws IOException {
-        WebExchange before = file.by;
+    private synchronized void takeOver(Coming file, HttpExchange exchange) {
+        HttpExchange before = file.by;
         file.by = exchange;
         if (before != null) {
             before.close();
@@ -196,7 +196,7 @@ final class LeftFiles implements AutoCloseable {
         return coming.values().stream().anyMatch(one -> one.by != null);
     }
 
-    private synchronized void letGo(Coming file, WebExchange exchange) {
+    private synchronized void letGo(Coming file, HttpExchange exchange) {
         if (file.by == exchange) {
             file.by = null;
         }

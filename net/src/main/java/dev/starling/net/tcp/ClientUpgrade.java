@@ -1,6 +1,9 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
 import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.websocket.WsHandshake;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 
@@ -26,7 +29,7 @@ final class ClientUpgrade extends Upgrade {
     /** The connection stands: asks. How long the answer may take is the caller's to say; this ends what nobody does. */
     void ask() {
         begin(PATIENCE);
-        send(WsHandshake.request(to, key));
+        send(WsHandshake.request(to.host(), to.path(), key));
     }
 
     @Override

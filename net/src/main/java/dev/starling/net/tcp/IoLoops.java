@@ -21,6 +21,9 @@ public final class IoLoops implements AutoCloseable {
     final Transport transport;
     private final BiConsumer<? super String, ? super Throwable> failures;
     private final EventLoops loops;
+    /** An epoll loop cannot take over a socket of the JDK. This thread starts only if that is needed. */
+    private final EventLoops nio = new EventLoops(Transport.NIO, 1);
+
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private DnsSettings nameSettings = DnsSettings.DEFAULT;
     private @Nullable DnsResolver names;
@@ -59,6 +62,10 @@ public final class IoLoops implements AutoCloseable {
     /** @param turn any number; counted on, it goes over all loops */
     EventLoops.Loop loop(int turn) {
         return loops.loop(turn);
+    }
+
+    EventLoops.Loop nioLoop() {
+        return nio.loop(0);
     }
 
     /** Whom names are asked of from now on; to be called before the first is. */
@@ -116,5 +123,6 @@ public final class IoLoops implements AutoCloseable {
             resolver.close();
         }
         loops.close();
+        nio.close();
     }
 }

@@ -1,6 +1,9 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
 import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.websocket.WsHandshake;
 import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

@@ -8,6 +8,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.http.ProxySettings;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.Transport;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The byte links of one peer, on the loops that the peers of its world share. */
@@ -70,17 +73,22 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         upgrades = new UpgradeQueue(loops.options.upgradesMax());
         int most = loops.options.receiveBytesMax();
         pieces = new AdaptiveRecvByteBufAllocator(512, Math.min(2048, most), most);
-        views = new @Nullable DriverLoop[loops.options.loops()];
+        // The last slot is for the NIO loop of a world that uses epoll.
+        views = new @Nullable DriverLoop[loops.options.loops() + 1];
         EventLoops.Loop first = loops.home();
         home = view(first);
         turns.set(first.number());
     }
 
-    private synchronized DriverLoop view(EventLoops.Loop loop) {
-        DriverLoop view = views[loop.number()];
+    private DriverLoop view(EventLoops.Loop loop) {
+        return view(loop, loop.number());
+    }
+
+    private synchronized DriverLoop view(EventLoops.Loop loop, int slot) {
+        DriverLoop view = views[slot];
         if (view == null) {
             view = new DriverLoop(loop, loops.clock, this);
-            views[loop.number()] = view;
+            views[slot] = view;
         }
         return view;
     }
@@ -228,13 +236,30 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return dial(address, connected, failure, TcpDialing::beginFromAnyPort);
     }
 
+    /** Implements {@link dev.starling.peer.http.ProxyDialer} with the given settings. */
+    public Optional<Dialing> dialThroughProxy(
+            ProxySettings proxies,
+            String host,
+            int port,
+            Predicate<IpAddress> allowed,
+            LinkAcceptor connected,
+            Dialing.Failure failure) {
+        return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
+            DriverLoop loop =
+                    closing ? home : transport() == Transport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
+            TcpDialing dialing = new TcpDialing(this, loop, host + ", port " + port, connected, failure);
+            tunnel.open(allowed, dialing);
+            return dialing;
+        });
+    }
+
     private Dialing dial(
             Multiaddr address,
             LinkAcceptor connected,
             Dialing.Failure failure,
             BiConsumer<TcpDialing, LinkAddress> begin) {
         DriverLoop loop = closing ? home : next();
-        TcpDialing dialing = new TcpDialing(this, loop, address, connected, failure);
+        TcpDialing dialing = new TcpDialing(this, loop, address.toString(), connected, failure);
         try {
             LinkAddress to = LinkAddress.of(address);
             if (canBeDialed(to)) {

@@ -1,7 +1,6 @@
 package dev.starling.net.tcp;
 
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.peer.link.Dialing;
@@ -9,6 +8,8 @@ import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,7 +36,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
 
     private final SocketLinks driver;
     private final DriverLoop loop;
-    private final Multiaddr address;
+    private final String address;
     private final LinkAcceptor acceptor;
     private final Failure failure;
     private final AtomicReference<State> state = new AtomicReference<>(State.DIALING);
@@ -43,7 +44,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
     private @Nullable TcpLink link;
     private @Nullable ClientUpgrade upgrade;
 
-    TcpDialing(SocketLinks driver, DriverLoop loop, Multiaddr address, LinkAcceptor acceptor, Failure failure) {
+    TcpDialing(SocketLinks driver, DriverLoop loop, String address, LinkAcceptor acceptor, Failure failure) {
         this.driver = driver;
         this.loop = loop;
         this.address = address;
@@ -104,6 +105,30 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
                 driver.ports.share(made);
                 made.connect(to.socket(), from).addListener((ChannelFuture future) -> fromThere(future, to));
             }
+        } catch (RuntimeException e) {
+            close();
+            failed(Fault.of(e), Fault.why(e));
+        }
+    }
+
+    /** Takes over a socket that is already connected. The loop must use NIO. Thread-safe. */
+    void adopt(java.nio.channels.SocketChannel connected) throws IOException {
+        if (driver.isClosing() || !loop.submit(() -> register(connected))) {
+            connected.close();
+        }
+    }
+
+    private void register(java.nio.channels.SocketChannel connected) {
+        try {
+            SocketChannel made = new NioSocketChannel(connected);
+            channel = made;
+            driver.track(made);
+            driver.configure(made);
+            link = new TcpLink(driver, loop, made);
+            made.pipeline().addLast(link);
+            ChannelFuture registered = loop.io().register(made);
+            driver.registered(made);
+            registered.addListener(this);
         } catch (RuntimeException e) {
             close();
             failed(Fault.of(e), Fault.why(e));

@@ -68,7 +68,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
                             wanted.ws()
                                     ? new ServerUpgrade(driver, to, child, wanted, acceptor)
                                     : new Accepted(driver, to, child, acceptor));
-            to.io.register(child).addListener(registered -> driver.registered(child));
+            to.io().register(child).addListener(registered -> driver.registered(child));
         } catch (RuntimeException e) {
             // The other side has gone already, or the world has.
             driver.counts().acceptsFailed.increment();

@@ -1,5 +1,7 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.ByteBuf;

@@ -1,9 +1,9 @@
 /**
- * Byte links over TCP, with and without WebSocket framing: Netty's event loops and pooled buffers, and nothing else of
- * Netty ({@code docs/adr/0017-netty-for-byte-streams.md}).
+ * Byte links over TCP, with and without WebSocket framing, on Netty's event loops and pooled buffers
+ * ({@code docs/adr/0017-netty-for-byte-streams.md}).
  *
  * <pre>
- *   IoLoops ── one for each world: threads, made when needed
+ *   IoLoops ── one for each world: the event loops of net.loop, DNS and TLS
  *      │ driver()
  *   SocketLinks ── one for each peer ─── DriverLoop ×n: its view of the loops
  *      ├─ TcpDialing ───┐                                            ┌─► TcpLink  bytes as they are
@@ -13,7 +13,7 @@
  *                                                     Outbox: what was written and has not left
  * </pre>
  *
- * {@link dev.starling.net.tcp.WebConnection} is beside them: what a browser's page needs, with threads that wait, and the same frames and heads.
+ * The WebSocket handshake and frame codec are in {@code net.websocket}.
  *
  * <p>A channel's pipeline has one handler, behind Netty's of TLS where that is under a WebSocket. Each link is touched by its
  * loop only. WebSocket: RFC 6455 and the libp2p specification <i>websockets</i>; left out are extensions and subprotocols.

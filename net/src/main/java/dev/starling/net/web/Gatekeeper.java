@@ -1,9 +1,9 @@
 package dev.starling.net.web;
 
-import com.sun.net.httpserver.Headers;
 import dev.starling.net.http.RequestGuard;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class Gatekeeper {
     }
 
     /** Why a request is refused, if it is; the host comes before anything else is looked at. */
-    Optional<WebAnswer> refusal(String method, String path, Headers headers) {
+    Optional<WebAnswer> refusal(String method, String path, Map<String, List<String>> headers) {
         if (!ourHost(headers)) {
             return refuse(
                     403, "this server answers to localhost:" + port + ", 127.0.0.1:" + port + " and [::1]:" + port);
@@ -44,7 +44,7 @@ final class Gatekeeper {
         if (!METHODS.contains(method)) {
             return refuse(405, "only GET, HEAD and POST are served");
         }
-        if (headers.containsKey("Upgrade") || headers.containsKey("Transfer-Encoding")) {
+        if (headers.containsKey("upgrade") || headers.containsKey("transfer-encoding")) {
             return refuse(400, "neither upgrades nor transfer codings are served");
         }
         Optional<WebAnswer> badLength = lengths(headers, reads);
@@ -66,27 +66,27 @@ final class Gatekeeper {
         return Optional.of(WebAnswer.refusal(status, why));
     }
 
-    private boolean ourHost(Headers headers) {
-        String host = only(headers, "Host");
+    private boolean ourHost(Map<String, List<String>> headers) {
+        String host = only(headers, "host");
         return host != null && guard.allowsHost(host);
     }
 
     /** A browser names the page that asks, at least when the request may change something. */
-    private boolean ourOrigin(Headers headers, boolean reads) {
-        String site = headers.getFirst("Sec-Fetch-Site");
-        if (site != null && !site.equals("same-origin") && !site.equals("none")) {
+    private boolean ourOrigin(Map<String, List<String>> headers, boolean reads) {
+        String site = headers.getOrDefault("sec-fetch-site", List.of("none")).getFirst();
+        if (!site.equals("same-origin") && !site.equals("none")) {
             return false;
         }
-        if (!headers.containsKey("Origin")) {
+        if (!headers.containsKey("origin")) {
             return reads;
         }
-        String origin = only(headers, "Origin");
-        String host = only(headers, "Host");
+        String origin = only(headers, "origin");
+        String host = only(headers, "host");
         return origin != null && host != null && guard.allowsOrigin(origin, host);
     }
 
-    private Optional<WebAnswer> lengths(Headers headers, boolean reads) {
-        List<String> lengths = headers.getOrDefault("Content-Length", List.of());
+    private Optional<WebAnswer> lengths(Map<String, List<String>> headers, boolean reads) {
+        List<String> lengths = headers.getOrDefault("content-length", List.of());
         if (lengths.isEmpty()) {
             return reads ? Optional.empty() : refuse(411, "a length is needed");
         }
@@ -100,19 +100,19 @@ final class Gatekeeper {
         return Optional.empty();
     }
 
-    private boolean knowsToken(Headers headers) {
-        String given = only(headers, TOKEN_HEADER);
+    private boolean knowsToken(Map<String, List<String>> headers) {
+        String given = only(headers, TOKEN_HEADER.toLowerCase(Locale.ROOT));
         return given != null && RequestGuard.tokenMatches(given, token);
     }
 
-    private static boolean isJson(Headers headers) {
-        String type = only(headers, "Content-Type");
+    private static boolean isJson(Map<String, List<String>> headers) {
+        String type = only(headers, "content-type");
         return type != null
                 && type.toLowerCase(Locale.ROOT).matches("application/json( *; *charset=(utf-8|\"utf-8\"))?");
     }
 
     /** The value of a header that is there exactly once. */
-    private static @Nullable String only(Headers headers, String name) {
+    private static @Nullable String only(Map<String, List<String>> headers, String name) {
         List<String> values = headers.get(name);
         return values != null && values.size() == 1 ? values.getFirst() : null;
     }

@@ -1,10 +1,14 @@
 package dev.starling.net.web;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
+import dev.starling.net.http.HttpUrl;
+import dev.starling.net.http.ProxySettings;
+import dev.starling.net.http.TcpConnector;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,25 +70,38 @@ public record LocalCall(URI page, String token) {
         return ask(path, Optional.of(json));
     }
 
+    /** The server is always a {@link LocalServer}, so there are no proxies, redirects or transfer codings. */
     private Answer ask(String path, Optional<String> json) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(page.resolve(path))
-                .timeout(ANSWER)
-                .header(Gatekeeper.TOKEN_HEADER, token)
-                .header("Origin", page.toString());
-        json.ifPresent(body -> request.header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body, StandardCharsets.UTF_8)));
-        try (HttpClient client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .build()) {
-            HttpResponse<String> response =
-                    client.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            return new Answer(response.statusCode(), response.body());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+        if (token.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("the token has a control character");
         }
+        HttpUrl url = HttpUrl.parse(page.resolve(path).toString());
+        byte[] body = json.orElse("").getBytes(StandardCharsets.UTF_8);
+        String head = (json.isPresent() ? "POST " : "GET ") + url.target() + " HTTP/1.1\r\nHost: " + url.authority()
+                + "\r\nOrigin: " + url.origin() + "\r\n" + Gatekeeper.TOKEN_HEADER + ": " + token
+                + (json.isPresent() ? "\r\nContent-Type: application/json\r\nContent-Length: " + body.length : "")
+                + "\r\nConnection: close\r\n\r\n";
+        TcpConnector connector = new TcpConnector(ProxySettings.NONE, ip -> true, Optional.empty(), CONNECT);
+        try (Socket socket = connector.connect(url).socket()) {
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
+            socket.getOutputStream().write(body);
+            return read(socket);
+        } catch (HttpException invalid) {
+            throw new IOException(page + " does not respond with HTTP: " + invalid.reason, invalid);
+        }
+    }
+
+    private Answer read(Socket socket) throws IOException, HttpException {
+        HttpHead head = HttpHead.read(socket, ANSWER);
+        String length = head.only("content-length");
+        if (!head.line().matches("HTTP/1\\.1 [0-9]{3}.*") || !length.matches("[0-9]{1,9}")) {
+            throw new IOException(page + " is not a server of Starling: its response has no status or no length");
+        }
+        byte[] body = socket.getInputStream().readNBytes(Integer.parseInt(length));
+        if (body.length < Integer.parseInt(length)) {
+            throw new EOFException("the response of " + page + " ended after " + body.length + " of " + length + " bytes");
+        }
+        return new Answer(Integer.parseInt(head.line().substring(9, 12)), new String(body, StandardCharsets.UTF_8));
     }
 
     /** Without the token. */

@@ -1,14 +1,18 @@
 package dev.starling.net.web;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpExchange;
+import dev.starling.net.http.HttpServer;
+import dev.starling.net.http.ServerLimits;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,10 +28,8 @@ import java.util.regex.Pattern;
  * for a request, 64 connections.
  */
 public final class LocalServer implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 64;
-    private static final int REQUEST_SECONDS_MAX = 10;
-    private static final int HEAD_BYTES_MAX = 8 << 10;
-    private static final int HEADERS_MAX = 64;
+    static final ServerLimits LIMITS = new ServerLimits(64, 32, Duration.ofSeconds(10), 8 << 10, 8 << 10, 64, true);
+
     private static final int PORT_TRIES = 16;
     private static final Pattern PARAMETER = Pattern.compile("([a-zA-Z]{1,32})=([^&]{0,4096})");
     private static final Map<String, String> HEADERS = Map.of(
@@ -78,68 +78,43 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    private final List<HttpServer> servers;
-    private final ExecutorService threads;
+    private final List<ServerSocket> listeners;
+    private final HttpServer server;
     private final Gatekeeper gatekeeper;
     private final Site site;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
-    private LocalServer(List<HttpServer> servers, ExecutorService threads, Settings settings, Site site) {
-        this.servers = servers;
-        this.threads = threads;
+    private LocalServer(List<ServerSocket> listeners, ServerLimits limits, Settings settings, Site site) {
+        this.listeners = listeners;
         this.site = site;
-        gatekeeper = new Gatekeeper(settings.token(), port(), settings.bodyBytesMax());
+        server = new HttpServer(listeners, limits);
+        gatekeeper = new Gatekeeper(settings.token(), server.port(), settings.bodyBytesMax());
     }
 
     /**
-     * Begins to serve.
+     * Starts the server.
      *
-     * @throws PortTaken when somebody else listens there
+     * @throws PortTaken if another program listens on the port
      */
     public static LocalServer open(Settings settings, Site site) throws IOException {
-        limit();
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        LocalServer server = new LocalServer(bind(settings), threads, settings, site);
-        for (HttpServer each : server.servers) {
-            each.setExecutor(threads);
-            each.createContext("/", server::exchange);
-            each.start();
-        }
-        return server;
+        return open(settings, site, LIMITS);
     }
 
-    /** The JDK's server knows its limits for the whole process only, by these documented names. */
-    static Map<String, Integer> limits() {
-        return Map.of(
-                "jdk.httpserver.maxConnections", CONNECTIONS_MAX / 2,
-                "sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX,
-                "sun.net.httpserver.idleInterval", REQUEST_SECONDS_MAX,
-                "sun.net.httpserver.maxReqHeaderSize", HEAD_BYTES_MAX,
-                "sun.net.httpserver.maxReqHeaders", HEADERS_MAX);
+    static LocalServer open(Settings settings, Site site, ServerLimits limits) throws IOException {
+        LocalServer local = new LocalServer(bind(settings), limits, settings, site);
+        local.server.start("local server", local::handle);
+        return local;
     }
 
-    /** Sets the limits; what somebody has set already stays. */
-    private static void limit() {
-        limits().forEach((name, value) -> {
-            if (System.getProperty(name) == null) {
-                System.setProperty(name, value.toString());
-            }
-        });
-        if (System.getProperty("sun.net.httpserver.nodelay") == null) {
-            System.setProperty("sun.net.httpserver.nodelay", "true");
-        }
-    }
-
-    /** The same port on both addresses; machines without IPv6 do with one. */
-    private static List<HttpServer> bind(Settings settings) throws IOException {
+    /** Binds the same port on both loopback addresses, or only on 127.0.0.1 if the machine has no IPv6. */
+    private static List<ServerSocket> bind(Settings settings) throws IOException {
         IOException last = new BindException("no port is free");
         for (int i = 0; i < (settings.port() == 0 ? PORT_TRIES : 1); i++) {
-            HttpServer first = bind("127.0.0.1", settings.port());
-            int port = first.getAddress().getPort();
+            ServerSocket first = ListeningSocket.open("127.0.0.1", settings.port());
             try {
-                return List.of(first, bind("::1", port));
+                return List.of(first, ListeningSocket.open("::1", first.getLocalPort()));
             } catch (PortTaken taken) {
-                first.stop(0);
+                first.close();
                 last = taken;
             } catch (IOException noIpv6) {
                 return List.of(first);
@@ -148,58 +123,43 @@ public final class LocalServer implements AutoCloseable {
         throw last;
     }
 
-    private static HttpServer bind(String address, int port) throws IOException {
-        try {
-            return HttpServer.create(new InetSocketAddress(InetAddress.getByName(address), port), CONNECTIONS_MAX);
-        } catch (BindException e) {
-            if (String.valueOf(e.getMessage()).contains("in use")) {
-                throw new PortTaken(port, e);
-            }
-            throw e;
-        }
-    }
-
-    /** Where it listens. */
+    /** Returns the port that the server listens on. */
     public int port() {
-        return servers.getFirst().getAddress().getPort();
+        return server.port();
     }
 
-    /** The addresses that it is bound to, for people. */
+    /** Returns the bound addresses in a human-readable form. */
     public List<String> addresses() {
-        return servers.stream()
-                .map(server -> server.getAddress().toString().replaceFirst("^.*/", ""))
+        return listeners.stream()
+                .map(listener -> listener.getLocalSocketAddress().toString().replaceFirst("^.*/", ""))
                 .toList();
     }
 
-    private void exchange(HttpExchange exchange) throws IOException {
-        try {
-            WebAnswer answer = checked(exchange);
-            switch (answer) {
-                case WebAnswer.Content content -> write(exchange, content);
-                case WebAnswer.Events events -> stream(exchange, events);
-            }
-        } finally {
-            exchange.close();
+    private void handle(HttpExchange exchange) throws IOException, HttpException {
+        switch (answer(exchange)) {
+            case WebAnswer.Content content ->
+                exchange.respond(content.status(), headers(content.type()), content.body());
+            case WebAnswer.Events events -> stream(exchange, events);
         }
     }
 
-    private WebAnswer checked(HttpExchange exchange) throws IOException {
-        Headers headers = exchange.getRequestHeaders();
-        String path = String.valueOf(exchange.getRequestURI().getPath());
-        String method = exchange.getRequestMethod();
-        Optional<WebAnswer> refusal = gatekeeper.refusal(method, path, headers);
+    private WebAnswer answer(HttpExchange exchange) throws IOException, HttpException {
+        URI target;
+        try {
+            target = new URI(exchange.target());
+        } catch (URISyntaxException e) {
+            throw new HttpException(400, "the request target is invalid: " + e.getReason());
+        }
+        String path = String.valueOf(target.getPath());
+        Optional<WebAnswer> refusal = gatekeeper.refusal(exchange.method(), path, exchange.head().headers());
         if (refusal.isPresent()) {
-            // What may still come behind a refusal is not read as another request.
-            exchange.getResponseHeaders().set("Connection", "close");
+            exchange.closeAfterResponse();
             return refusal.get();
         }
-        byte[] body = exchange.getRequestBody().readAllBytes();
+        String body = new String(exchange.readBody(), StandardCharsets.UTF_8);
         try {
             return site.answer(new WebRequest(
-                    method.equals("POST") ? "POST" : "GET",
-                    path,
-                    query(exchange.getRequestURI().getQuery()),
-                    new String(body, StandardCharsets.UTF_8)));
+                    exchange.method().equals("POST") ? "POST" : "GET", path, query(target.getQuery()), body));
         } catch (RuntimeException e) {
             return WebAnswer.refusal(500, "internal error: " + e.getClass().getSimpleName());
         }
@@ -214,28 +174,20 @@ public final class LocalServer implements AutoCloseable {
         return parameters;
     }
 
-    private static void write(HttpExchange exchange, WebAnswer.Content content) throws IOException {
-        Headers headers = exchange.getResponseHeaders();
-        HEADERS.forEach(headers::set);
-        headers.set("Content-Type", content.type());
-        boolean head = exchange.getRequestMethod().equals("HEAD");
-        if (head) {
-            headers.set("Content-Length", Integer.toString(content.body().length));
-        }
-        exchange.sendResponseHeaders(content.status(), head || content.body().length == 0 ? -1 : content.body().length);
-        if (!head && content.body().length > 0) {
-            exchange.getResponseBody().write(content.body());
-        }
+    private static Map<String, String> headers(String contentType) {
+        Map<String, String> headers = new LinkedHashMap<>(HEADERS);
+        headers.put("Content-Type", contentType);
+        return headers;
     }
 
     private void stream(HttpExchange exchange, WebAnswer.Events events) throws IOException {
-        Headers headers = exchange.getResponseHeaders();
-        HEADERS.forEach(headers::set);
-        headers.set("Content-Type", "text/event-stream; charset=utf-8");
-        exchange.sendResponseHeaders(200, 0);
+        OutputStream body = exchange.respondChunked(headers("text/event-stream; charset=utf-8"));
+        if (exchange.method().equals("HEAD")) {
+            return;
+        }
         EventStream stream = new EventStream();
         streams.add(stream);
-        try (OutputStream out = exchange.getResponseBody()) {
+        try (OutputStream out = new BufferedOutputStream(body)) {
             events.opened().accept(stream);
             stream.writeTo(out);
         } finally {
@@ -248,7 +200,7 @@ public final class LocalServer implements AutoCloseable {
     @Override
     public void close() {
         new ArrayList<>(streams).forEach(EventStream::close);
-        servers.forEach(server -> server.stop(0));
-        threads.shutdownNow();
+        server.close();
+        server.interruptHandlers();
     }
 }

@@ -1,12 +1,15 @@
 package dev.starling.net.web;
 
-import dev.starling.net.tcp.Backlog;
-import dev.starling.net.tcp.WebConnection;
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpExchange;
+import dev.starling.net.http.HttpServer;
+import dev.starling.net.http.ServerLimits;
+import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.link.TextServer;
 import dev.starling.transfer.Mailboxes;
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +26,13 @@ public final class MailboxDoor implements AutoCloseable {
     private static final int LEAVING = 1001;
     private static final int NONSENSE = 1008;
 
-    private final ServerSocket listening;
+    private final HttpServer server;
     private final Mailboxes mailboxes;
     private final Backlog backlog = new Backlog(WAITING_BYTES_MAX, WAITING_BYTES_ALL);
-    private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
 
     private MailboxDoor(ServerSocket listening, Mailboxes mailboxes) {
-        this.listening = listening;
+        server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         this.mailboxes = mailboxes;
     }
 
@@ -42,50 +45,36 @@ public final class MailboxDoor implements AutoCloseable {
     public static MailboxDoor open(Mailboxes mailboxes, String host, int port) throws IOException {
         ServerSocket socket = ListeningSocket.open(host, port);
         MailboxDoor door = new MailboxDoor(socket, mailboxes);
-        Thread.ofVirtual().name("mailbox door").start(door::accept);
+        door.server.start("mailbox server", door::handle);
         return door;
     }
 
     public int port() {
-        return listening.getLocalPort();
+        return server.port();
     }
 
-    private void accept() {
-        while (!listening.isClosed()) {
-            try {
-                Socket socket = listening.accept();
-                if (connections.size() >= CONNECTIONS_MAX) {
-                    socket.close();
-                    continue;
-                }
-                WebConnection connection = new WebConnection(socket, MESSAGE_BYTES_MAX, backlog);
-                connections.add(connection);
-                Thread.ofVirtual().name("mailbox visitor").start(() -> serve(connection));
-            } catch (IOException e) {
-                pause(10);
-            }
+    private void handle(HttpExchange exchange) throws IOException, HttpException {
+        exchange.requireNoBody();
+        if (!exchange.hasHeader("upgrade")) {
+            byte[] text = "a mailbox server of Starling: starling get CODE --relay-url ws://THIS-HOST:PORT/v1\n"
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.respond(200, Map.of("Content-Type", "text/plain; charset=utf-8"), text);
+            return;
         }
-    }
-
-    private void serve(WebConnection connection) {
+        WebSocketConnection connection = WebSocketConnection.forRequest(exchange, MESSAGE_BYTES_MAX, backlog);
+        connections.add(connection);
         try (connection) {
-            WebConnection.Request request = connection.request();
-            if (request.upgrade()) {
-                visit(connection);
-            } else {
-                byte[] text = "a mailbox server of Starling: starling get CODE --relay-url ws://THIS-HOST:PORT/v1\n"
-                        .getBytes(StandardCharsets.UTF_8);
-                connection.answer(200, Map.of("Content-Type", "text/plain; charset=utf-8"), text, true);
+            if (!server.isListening()) {
+                connection.dismiss(LEAVING, "this server is leaving");
             }
-        } catch (IOException | WebConnection.Refused gone) {
-            // Nobody is there to be told.
+            visit(connection);
         } finally {
             connections.remove(connection);
         }
     }
 
-    private void visit(WebConnection connection) throws IOException {
-        Thread writer = Thread.ofVirtual().name("to a mailbox visitor").start(() -> write(connection));
+    private void visit(WebSocketConnection connection) throws IOException {
+        connection.start();
         TextServer.Visit visit = mailboxes.enter(new TextServer.Visitor() {
             @Override
             public void send(String text) {
@@ -98,8 +87,8 @@ public final class MailboxDoor implements AutoCloseable {
             }
         });
         try {
-            connection.messages(
-                    new WebConnection.Messages() {
+            connection.read(
+                    new WebSocketConnection.Listener() {
                         @Override
                         public void binary(byte[] message) {
                             visit.said(new String(message, StandardCharsets.UTF_8));
@@ -113,45 +102,13 @@ public final class MailboxDoor implements AutoCloseable {
                     QUIET_MS);
         } finally {
             visit.left();
-            finish(writer);
-        }
-    }
-
-    private static void pause(long ms) {
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The last words have a moment to leave. */
-    private static void finish(Thread writer) {
-        try {
-            writer.join(500);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void write(WebConnection connection) {
-        try {
-            connection.write();
-        } catch (IOException gone) {
-            // The reading side learns it, too.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
     /** Frees the port, and sends everybody away; what waits in the mailboxes stays. */
     @Override
     public void close() {
-        try {
-            listening.close();
-        } catch (IOException e) {
-            // It listens no more in any case.
-        }
+        server.stopListening();
         List.copyOf(connections).forEach(connection -> connection.dismiss(LEAVING, "this server is leaving"));
     }
 }

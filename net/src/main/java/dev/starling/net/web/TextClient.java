@@ -1,189 +1,172 @@
 package dev.starling.net.web;
 
+import dev.starling.net.http.HttpUrl;
+import dev.starling.net.http.ProxySettings;
+import dev.starling.net.http.TcpConnector;
+import dev.starling.net.socket.BindErrors;
+import dev.starling.net.websocket.FrameHead;
+import dev.starling.net.websocket.WebSocketClient;
+import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.TextLink;
+import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.WebSocket;
-import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
-/** A conversation with a WebSocket server by the JDK's client, which knows TLS, proxies and names. */
+/**
+ * A WebSocket client for text messages, with TLS for {@code wss://}. It uses the proxy that {@code http_proxy}, {@code https_proxy},
+ * {@code ALL_PROXY} and {@code no_proxy} select, unless the server is on loopback. Thread-safe.
+ */
 public final class TextClient implements TextLink {
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(10);
-    private static final int HTTP3_SINCE = 26;
-    private static final int MESSAGE_CHARS_MAX = 16 << 20;
-    /** Routers forget connections on which nothing is said, and do not tell. */
-    private static final Duration ASKS_EVERY = Duration.ofSeconds(30);
-
-    private static final Executor LATER =
-            CompletableFuture.delayedExecutor(ASKS_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+    /** NATs silently drop idle connections. */
+    private static final int PING_INTERVAL_MS = 30_000;
 
     private final Handler handler;
-    /** Ends with the conversation: the JVM's exit would wait 300 ms for its thread. */
-    private final HttpClient client;
-
-    private final StringBuilder message = new StringBuilder();
     private final AtomicBoolean over = new AtomicBoolean();
-    private final CompletableFuture<WebSocket> socket;
-    /** The last thing that is being sent: the client takes one at a time. */
-    private CompletionStage<WebSocket> last;
+    /** The messages that were sent before the connection was open. Guarded by this, like the connection. */
+    private final List<String> early = new ArrayList<>();
 
-    private volatile boolean answered = true;
+    private @Nullable WebSocketConnection connection;
 
-    private TextClient(URI server, Handler handler) {
+    private TextClient(Handler handler) {
         this.handler = handler;
-        client = clientFor(server);
-        socket = client.newWebSocketBuilder().connectTimeout(CONNECTED_WITHIN).buildAsync(server, new Ears());
-        last = socket;
-        socket.whenComplete((opened, failed) -> {
-            if (failed != null) {
-                end("cannot reach " + server + ": " + text(failed));
-            }
-        });
     }
 
     /**
-     * Begins to connect.
+     * Starts to connect, without blocking.
      *
-     * @throws PeerException with BAD_ADDRESS for what is no such server
+     * @throws PeerException with BAD_ADDRESS if the URL is not that of a WebSocket server
      */
     public static TextClient open(URI server, Handler handler) {
-        String scheme = String.valueOf(server.getScheme()).toLowerCase(Locale.ROOT);
-        if ((!scheme.equals("ws") && !scheme.equals("wss")) || server.getHost() == null) {
-            throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS, server + " is no WebSocket server; one is like ws://HOST:4000/v1");
-        }
-        return new TextClient(server, handler);
+        return open(
+                server,
+                handler,
+                new ProxySettings(System.getenv()),
+                () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
     }
 
-    private static HttpClient clientFor(URI server) {
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN);
-        // Later clients ask the context whether it suits HTTP/3.
-        if (server.getScheme().equalsIgnoreCase("ws") && Runtime.version().feature() < HTTP3_SINCE) {
-            builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
-        }
-        return builder.build();
+    static TextClient open(URI server, Handler handler, ProxySettings proxies, Supplier<SSLSocketFactory> tls) {
+        HttpUrl url = parse(server);
+        boolean loopback = url.host().matches("localhost|127(\\.[0-9]+){3}|::1");
+        TcpConnector connector =
+                new TcpConnector(loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
+        TextClient client = new TextClient(handler);
+        Thread.ofVirtual()
+                .name("websocket client")
+                .start(() -> client.run(new WebSocketClient(connector, tls, MESSAGE_BYTES_MAX), url));
+        return client;
     }
 
-    /** The client wants one where it uses none; a real one would set up all suites, and read all certificates that the JDK trusts. */
-    private static final class NoTls extends SSLContext {
-        NoTls() {
-            super(null, null, "none");
+    private static HttpUrl parse(URI server) {
+        String problem = server + " is no WebSocket server; one is like ws://HOST:4000/v1";
+        if (!"ws".equalsIgnoreCase(server.getScheme()) && !"wss".equalsIgnoreCase(server.getScheme())) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, problem);
+        }
+        try {
+            return HttpUrl.parse(server.toString());
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, problem, e);
         }
     }
 
-    private static String text(Throwable failed) {
-        Throwable cause = failed;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
+    private void run(WebSocketClient client, HttpUrl url) {
+        WebSocketConnection open;
+        try {
+            open = client.connect(url);
+        } catch (IOException | RuntimeException e) {
+            end("cannot reach " + url + ": " + describe(e));
+            return;
         }
-        if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
-            return "the host name cannot be resolved: there is no such name, or the name servers do not answer";
+        try (open) {
+            attach(open);
+            if (!over.get()) {
+                handler.opened();
+            }
+            open.read(new Events(), PING_INTERVAL_MS);
+            end("the server has closed the connection");
+        } catch (IOException | RuntimeException e) {
+            end(describe(e));
         }
-        if (cause instanceof ClosedChannelException) {
-            return "no connection comes about";
+    }
+
+    private synchronized void attach(WebSocketConnection open) {
+        connection = open;
+        early.forEach(open::send);
+        early.clear();
+        if (over.get()) {
+            open.dismiss(FrameHead.NORMAL, "");
         }
-        String said = cause.getMessage();
-        return said == null ? cause.getClass().getSimpleName() : said;
+        open.start();
+    }
+
+    private static String describe(Exception failure) {
+        return failure instanceof UnknownHostException
+                ? "the host name cannot be resolved: there is no such name, or the name servers do not answer"
+                : BindErrors.reason(failure);
     }
 
     private void end(String reason) {
         if (over.compareAndSet(false, true)) {
             handler.closed(reason);
-            client.shutdownNow();
         }
     }
 
     @Override
     public synchronized void send(String text) {
-        last = last.thenCompose(open -> open.sendText(text, true));
-        last.exceptionally(failed -> {
-            end(text(failed));
-            return null;
-        });
+        if (over.get()) {
+            return;
+        }
+        if (connection == null) {
+            early.add(text);
+        } else {
+            connection.send(text);
+        }
     }
 
     @Override
     public synchronized void close() {
-        if (over.compareAndSet(false, true)) {
-            last.thenCompose(open -> open.sendClose(WebSocket.NORMAL_CLOSURE, ""))
-                    .whenComplete((closed, gone) -> client.shutdownNow());
+        if (over.compareAndSet(false, true) && connection != null) {
+            connection.dismiss(FrameHead.NORMAL, "");
         }
     }
 
-    private void ask(WebSocket opened) {
-        if (over.get()) {
-            return;
-        }
-        if (!answered) {
-            opened.abort();
-            end("the server does not answer any more");
-            return;
-        }
-        answered = false;
-        synchronized (this) {
-            last = last.thenCompose(open -> open.sendPing(ByteBuffer.allocate(0)));
-        }
-        LATER.execute(() -> ask(opened));
-    }
-
-    /** What the client tells. */
-    private final class Ears implements WebSocket.Listener {
+    private final class Events implements WebSocketConnection.Listener {
         @Override
-        public void onOpen(WebSocket opened) {
-            handler.opened();
-            opened.request(1);
-            LATER.execute(() -> ask(opened));
+        public void binary(byte[] message) {
+            text(new String(message, StandardCharsets.UTF_8));
         }
 
         @Override
-        public CompletionStage<?> onPong(WebSocket from, ByteBuffer payload) {
-            answered = true;
-            from.request(1);
-            return CompletableFuture.completedStage(null);
-        }
-
-        @Override
-        public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean whole) {
-            answered = true;
-            message.append(part);
-            if (message.length() > MESSAGE_CHARS_MAX) {
-                from.abort();
-                end("the server sends a message of more than " + MESSAGE_CHARS_MAX + " characters");
-                return CompletableFuture.completedStage(null);
+        public void text(String message) {
+            if (!over.get()) {
+                handler.received(message);
             }
-            if (whole) {
-                String text = message.toString();
-                message.setLength(0);
-                if (!over.get()) {
-                    handler.received(text);
-                }
-            }
-            from.request(1);
-            return CompletableFuture.completedStage(null);
         }
 
         @Override
-        public CompletionStage<?> onClose(WebSocket from, int code, String reason) {
+        public void refused(int code, String reason) {
+            end("the server has sent invalid data: " + reason);
+        }
+
+        @Override
+        public void closed(String reason) {
             end("the server has closed the connection" + (reason.isEmpty() ? "" : ": " + reason));
-            return CompletableFuture.completedStage(null);
         }
 
         @Override
-        public void onError(WebSocket from, Throwable error) {
-            end(text(error));
+        public void timedOut() {
+            end("the server does not answer any more");
         }
     }
 }

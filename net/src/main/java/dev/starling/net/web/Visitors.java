@@ -1,8 +1,8 @@
 package dev.starling.net.web;
 
+import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.RequestGuard;
 import dev.starling.net.http.RequestTarget;
-import dev.starling.net.tcp.WebConnection.Request;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -19,13 +19,13 @@ final class Visitors {
     }
 
     /** Returns why the request is refused, or an empty string if it is allowed. */
-    String refusal(Request request, RequestTarget target) {
+    String refusal(HttpExchange request, RequestTarget target) {
         String host = request.header("host").orElse("");
         if (!guard.allowsHost(host)) {
             return "a page asks for this machine by the name \"" + host + "\", which is not ours";
         }
-        boolean restricted = request.upgrade() || target.path().startsWith(ICE);
-        if (!restricted || !request.headers().containsKey("origin")) {
+        boolean restricted = request.hasHeader("upgrade") || target.path().startsWith(ICE);
+        if (!restricted || !request.hasHeader("origin")) {
             return "";
         }
         String origin = request.header("origin").orElse("");

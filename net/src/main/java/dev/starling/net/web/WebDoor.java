@@ -5,16 +5,16 @@ import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpExchange;
+import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.RequestTarget;
-import dev.starling.net.tcp.Backlog;
+import dev.starling.net.http.ServerLimits;
 import dev.starling.net.tcp.InterfaceAddresses;
-import dev.starling.net.tcp.WebConnection;
-import dev.starling.net.tcp.WebConnection.Refused;
-import dev.starling.net.tcp.WebConnection.Request;
+import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.WebSocketConnection;
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,13 +89,13 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
-    private final ServerSocket listening;
+    private final HttpServer server;
     private final Settings settings;
     private final BrowserRooms rooms;
     private final Site site;
     private final List<String> addresses;
     private final Visitors visitors;
-    private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final Backlog backlog;
     /** One thread, which ends when nobody has come for a second. */
@@ -109,7 +109,7 @@ public final class WebDoor implements AutoCloseable {
 
     private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, Backlog backlog) {
         this.backlog = backlog;
-        this.listening = listening;
+        server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         this.settings = settings;
         this.rooms = rooms;
         this.site = site;
@@ -145,37 +145,18 @@ public final class WebDoor implements AutoCloseable {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         WebDoor door = new WebDoor(socket, settings, rooms, site, backlog);
         rooms.listening(door.addresses, true);
-        Thread.ofVirtual().name("web door " + door.port()).start(door::accept);
+        door.server.start("room server", door.new Requests());
         return door;
     }
 
     /** Where it listens. */
     public int port() {
-        return listening.getLocalPort();
+        return server.port();
     }
 
     /** Requests and connections that were refused. */
     public long refusals() {
         return refusals.get();
-    }
-
-    private void accept() {
-        while (!listening.isClosed()) {
-            try {
-                Socket socket = listening.accept();
-                if (connections.size() >= CONNECTIONS_MAX) {
-                    refused("more than " + CONNECTIONS_MAX + " connections");
-                    socket.close();
-                    continue;
-                }
-                WebConnection connection = new WebConnection(socket, MESSAGE_BYTES_MAX, backlog);
-                connections.add(connection);
-                Thread.ofVirtual().name("browser").start(() -> serve(connection));
-            } catch (IOException e) {
-                // The socket was closed, or the system is short of something: then there is no hurry.
-                pause();
-            }
-        }
     }
 
     private static void pause() {
@@ -191,39 +172,49 @@ public final class WebDoor implements AutoCloseable {
         settings.refused().accept(why);
     }
 
-    private void serve(WebConnection connection) {
+    private final class Requests implements HttpServer.Handler {
+        @Override
+        public void handle(HttpExchange exchange) throws IOException, HttpException {
+            exchange.requireNoBody();
+            RequestTarget target = RequestTarget.parse(exchange.target());
+            String refusal = visitors.refusal(exchange, target);
+            if (!refusal.isEmpty()) {
+                refused(refusal);
+                respond(exchange, WebAnswer.refusal(403, refusal));
+            } else if (exchange.hasHeader("upgrade")) {
+                upgrade(exchange, target);
+            } else {
+                respond(exchange, page(exchange, target));
+            }
+        }
+
+        @Override
+        public void rejected(String reason) {
+            refused(reason);
+        }
+
+        @Override
+        public void overloaded() {
+            refused("more than " + CONNECTIONS_MAX + " connections");
+        }
+    }
+
+    private void upgrade(HttpExchange exchange, RequestTarget target) throws IOException, HttpException {
+        WebSocketConnection connection = WebSocketConnection.forRequest(exchange, MESSAGE_BYTES_MAX, backlog);
+        connections.add(connection);
         try (connection) {
-            request(connection);
-        } catch (IOException gone) {
-            // Nobody is there to be told.
+            if (!server.isListening()) {
+                connection.dismiss(LEAVING, "this peer is leaving");
+            }
+            visit(connection, exchange, target);
         } finally {
             connections.remove(connection);
         }
     }
 
-    private void request(WebConnection connection) throws IOException {
-        try {
-            Request request = connection.request();
-            RequestTarget target = RequestTarget.parse(request.target());
-            String refusal = visitors.refusal(request, target);
-            if (!refusal.isEmpty()) {
-                refused(refusal);
-                answer(connection, request, WebAnswer.refusal(403, refusal));
-            } else if (request.upgrade()) {
-                visit(connection, request, target);
-            } else {
-                answer(connection, request, page(request, target));
-            }
-        } catch (Refused wrong) {
-            refused(wrong.why());
-            byte[] body = (wrong.why() + "\n").getBytes(StandardCharsets.UTF_8);
-            connection.answer(wrong.status(), Map.of("Content-Type", "text/plain; charset=utf-8"), body, true);
-        }
-    }
-
     // ---- pages
 
-    private WebAnswer page(Request request, RequestTarget target) {
+    private WebAnswer page(HttpExchange request, RequestTarget target) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return WebAnswer.refusal(405, "only GET and HEAD are served");
         }
@@ -234,23 +225,23 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
-    private static void answer(WebConnection connection, Request request, WebAnswer answer) throws IOException {
+    private static void respond(HttpExchange request, WebAnswer answer) throws IOException {
         if (!(answer instanceof WebAnswer.Content(int status, String type, byte[] body))) {
             throw new IllegalStateException("streams of events are not served here");
         }
         Map<String, String> headers = new LinkedHashMap<>(HEADERS);
         headers.put("Content-Type", type);
-        connection.answer(status, headers, body, !request.method().equals("HEAD"));
+        request.respond(status, headers, body);
     }
 
     // ---- rooms
 
     /** The way to a browser, and to whoever is told what it was refused. */
     private final class Connected implements Browser {
-        private final WebConnection connection;
+        private final WebSocketConnection connection;
         private final String who;
 
-        Connected(WebConnection connection, String room) {
+        Connected(WebSocketConnection connection, String room) {
             this.connection = connection;
             who = room.isEmpty() ? "a browser at the signalling" : "a browser in the room \"" + room + "\"";
         }
@@ -279,7 +270,7 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
-    private void visit(WebConnection connection, Request request, RequestTarget target) throws IOException {
+    private void visit(WebSocketConnection connection, HttpExchange request, RequestTarget target) throws IOException {
         String room = target.path().substring(1);
         String password = target.query().getOrDefault("password", "");
         Connected browser = new Connected(connection, room);
@@ -289,15 +280,15 @@ public final class WebDoor implements AutoCloseable {
             // No WebSocket: after one that was open y-webrtc comes again without a pause.
             String why = "another password is needed, as in ws://HOST:PORT/?password=SECRET";
             browser.refused(why);
-            answer(connection, request, WebAnswer.refusal(403, why));
+            respond(request, WebAnswer.refusal(403, why));
             return;
         }
-        Thread writer = Thread.ofVirtual().name("to a browser").start(() -> write(connection));
+        connection.start();
         Pace pace = new Pace();
         Visit visit = signalling.orElseGet(() -> enter(room, password, browser));
         try {
-            connection.messages(
-                    new WebConnection.Messages() {
+            connection.read(
+                    new WebSocketConnection.Listener() {
                         @Override
                         public void binary(byte[] message) {
                             pace.keep();
@@ -322,7 +313,6 @@ public final class WebDoor implements AutoCloseable {
                 visit.tooSlow();
             }
             visit.left();
-            finish(writer);
         }
     }
 
@@ -330,25 +320,6 @@ public final class WebDoor implements AutoCloseable {
     private Visit enter(String room, String password, Browser browser) {
         return CompletableFuture.supplyAsync(() -> rooms.enter(room, password, browser), entering)
                 .join();
-    }
-
-    private static void write(WebConnection connection) {
-        try {
-            connection.write();
-        } catch (IOException gone) {
-            // The reading side learns it, too.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The last words have a moment to leave. */
-    private static void finish(Thread writer) {
-        try {
-            writer.join(500);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Who says more than people can is heard more slowly; the connection holds the rest back. */
@@ -371,12 +342,8 @@ public final class WebDoor implements AutoCloseable {
     @Override
     public void close() {
         rooms.listening(addresses, false);
-        try {
-            listening.close();
-        } catch (IOException e) {
-            // It listens no more in any case.
-        }
-        for (WebConnection connection : List.copyOf(connections)) {
+        server.stopListening();
+        for (WebSocketConnection connection : List.copyOf(connections)) {
             connection.dismiss(LEAVING, "this peer is leaving");
         }
     }

@@ -1,7 +1,13 @@
 /**
- * HTTP on this machine's loopback, for a page and an API that nobody but its user is meant to reach. Every request passes
- * {@link dev.starling.net.web.LocalServer}'s checks (host, origin, token, sizes) before a {@link dev.starling.net.web.Site}
- * sees it. The record of the choice of server: docs/adr/0024-local-page.md.
+ * Web servers and clients for applications.
+ *
+ * <ul>
+ *   <li>{@link dev.starling.net.web.LocalServer} listens on loopback only. It checks the host, the origin, the token and the sizes of
+ *       each request before a {@link dev.starling.net.web.Site} sees it ({@code docs/adr/0024-local-page.md}).
+ *   <li>{@link dev.starling.net.web.WebDoor} serves rooms to browsers, and {@link dev.starling.net.web.MailboxDoor} is a magic-wormhole
+ *       mailbox server. Other machines can reach both. Neither has TLS.
+ *   <li>{@link dev.starling.net.web.TextClient} is a WebSocket client.
+ * </ul>
  */
 @NullMarked
 package dev.starling.net.web;

@@ -2,7 +2,9 @@ package dev.starling.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +38,14 @@ class RequestGuardTest {
             })
     void names_that_an_attacker_could_rebind_are_refused(String host) {
         assertThat(guard.allowsHost(host)).isFalse();
+    }
+
+    @Test
+    void a_public_name_is_accepted_only_if_the_user_has_allowed_exactly_that_name() {
+        RequestGuard named = RequestGuard.forLocalNetwork(Set.of("Files.example.org"));
+        assertThat(List.of("files.example.org", "FILES.example.org:8443", "10.0.0.2")).allMatch(named::allowsHost);
+        assertThat(List.of("example.org", "x.files.example.org", "files.example.org.other.test", ""))
+                .noneMatch(named::allowsHost);
     }
 
     @Test

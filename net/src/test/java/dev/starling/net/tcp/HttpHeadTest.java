@@ -3,6 +3,9 @@ package dev.starling.net.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
+import dev.starling.net.websocket.WsHandshake;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

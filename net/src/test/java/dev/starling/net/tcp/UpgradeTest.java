@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.linktesting.Recorder;
+import dev.starling.net.http.HttpHead;
+import dev.starling.net.websocket.WsHandshake;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.Listening;
 import java.io.IOException;

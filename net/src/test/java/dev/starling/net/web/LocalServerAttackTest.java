@@ -3,6 +3,7 @@ package dev.starling.net.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.net.http.ServerLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,17 +43,11 @@ final class LocalServerAttackTest {
     private LocalServer server;
     private int port;
 
-    @BeforeAll
-    static void hurry() {
-        System.setProperty("sun.net.httpserver.maxReqTime", Integer.toString(REQUEST_SECONDS_MAX));
-        System.setProperty("sun.net.httpserver.idleInterval", Integer.toString(REQUEST_SECONDS_MAX));
-        System.setProperty("sun.net.httpserver.clockTick", "500");
-        System.setProperty("sun.net.httpserver.timerMillis", "500");
-    }
-
     @BeforeEach
     void open() throws IOException {
-        server = LocalServer.open(new LocalServer.Settings("localhost", 0, TOKEN, BODY_MAX), this::answer);
+        ServerLimits usual = LocalServer.LIMITS;
+        ServerLimits limits = new ServerLimits(usual.connectionsMax(), usual.connectionsPerAddressMax(), Duration.ofSeconds(REQUEST_SECONDS_MAX), usual.lineBytesMax(), usual.headBytesMax(), usual.headersMax(), usual.keepAlive());
+        server = LocalServer.open(new LocalServer.Settings("localhost", 0, TOKEN, BODY_MAX), this::answer, limits);
         port = server.port();
     }
 
@@ -444,10 +439,28 @@ final class LocalServerAttackTest {
     }
 
     @Test
-    void a_request_has_ten_seconds_and_a_head_8_kib_unless_somebody_says_otherwise() {
-        assertThat(System.getProperty("sun.net.httpserver.maxReqHeaderSize")).isEqualTo("8192");
-        assertThat(System.getProperty("jdk.httpserver.maxConnections")).isEqualTo("32");
-        assertThat(LocalServer.limits()).containsEntry("sun.net.httpserver.maxReqTime", 10);
+    void a_request_has_ten_seconds_and_a_head_8_kib() {
+        assertThat(LocalServer.LIMITS.headBytesMax()).isEqualTo(8192);
+        assertThat(LocalServer.LIMITS.connectionsPerAddressMax()).isEqualTo(32);
+        assertThat(LocalServer.LIMITS.requestTimeout()).hasSeconds(10);
+    }
+
+    @Test
+    void one_connection_carries_several_requests() throws IOException {
+        String post = "POST /api/control HTTP/1.1\r\n" + allowed() + "Content-Length: 2\r\n\r\n{}";
+        String head = "HEAD / HTTP/1.1\r\n" + host() + "\r\n";
+        RawHttp.Reply reply = RawHttp.send(port, post + head + "GET / HTTP/1.1\r\n" + host() + "Connection: close\r\n\r\n");
+        assertThat(reply.answers()).isEqualTo(3);
+        assertThat(reply.text()).contains("\r\n\r\n{}HTTP/1.1 200", "\r\n\r\nHTTP/1.1 200").endsWith("\r\n\r\n{}");
+    }
+
+    @Test
+    void the_port_is_free_as_soon_as_the_server_is_closed() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            assertThat(get("/", host()).status()).isEqualTo(200);
+            server.close();
+            server = LocalServer.open(new LocalServer.Settings("localhost", port, TOKEN, BODY_MAX), this::answer);
+        }
     }
 
     @Test

@@ -9,7 +9,7 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
-import dev.starling.net.tcp.Backlog;
+import dev.starling.net.websocket.Backlog;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.testing.Eventually;

@@ -2,6 +2,7 @@ package dev.starling.gnutella.head;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,20 @@ public final class HeadReader {
 
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(128);
     private final List<String> lines = new ArrayList<>();
+    private final int headBytesMax;
+    private final Charset charset;
     private int taken;
 
     /** A reader before the first byte. */
-    public HeadReader() {}
+    public HeadReader() {
+        this(HEAD_BYTES_MAX, StandardCharsets.UTF_8);
+    }
+
+    /** Creates a reader with another size limit and character set. HTTP needs ISO 8859-1, which preserves every byte. */
+    public HeadReader(int headBytesMax, Charset charset) {
+        this.headBytesMax = headBytesMax;
+        this.charset = charset;
+    }
 
     /** Whether it is in the middle of a head. */
     public boolean begun() {
@@ -46,13 +57,13 @@ public final class HeadReader {
                 in.get();
             }
             taken += part.length + (ended ? 1 : 0);
-            if (taken > HEAD_BYTES_MAX) {
-                throw new IllegalArgumentException("a head has more than " + HEAD_BYTES_MAX + " bytes");
+            if (taken > headBytesMax) {
+                throw new IllegalArgumentException("a head has more than " + headBytesMax + " bytes");
             }
             if (!ended) {
                 return null;
             }
-            String text = line.toString(StandardCharsets.UTF_8);
+            String text = line.toString(charset);
             line.reset();
             if (text.endsWith("\r")) {
                 text = text.substring(0, text.length() - 1);

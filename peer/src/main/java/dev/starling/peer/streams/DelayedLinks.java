@@ -1,10 +1,12 @@
 package dev.starling.peer.streams;
 
+import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PathDelay;
+import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
@@ -16,11 +18,13 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import java.net.URI;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Byte streams whose bytes reach the peer later than they came. Only their bytes: connecting takes no longer. */
-record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
+record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
     @Override
     public LinkLoop home() {
         return links.home();
@@ -81,6 +85,12 @@ record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver {
         DelayedLink held = new DelayedLink(link, delay);
         held.serve(acceptor.accepted(held));
         return held;
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override

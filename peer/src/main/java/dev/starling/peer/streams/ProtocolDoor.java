@@ -11,6 +11,7 @@ import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -29,12 +30,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /** A host as its protocols see it. */
 record ProtocolDoor(
         StreamHost host, Identity identity, LinkLoop home, Transports links, WorldDriver driver, SwarmRun swarm)
-        implements ProtocolHost {
+        implements ProtocolHost, ProxyDialer {
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);
@@ -222,6 +224,12 @@ record ProtocolDoor(
     @Override
     public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override

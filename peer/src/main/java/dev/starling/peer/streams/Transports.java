@@ -6,6 +6,7 @@ import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -26,9 +27,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** All ways in which a host connects: those of its protocols first, then its world's. */
-final class Transports implements LinkDriver {
+final class Transports implements LinkDriver, ProxyDialer {
     /** From which port to dial. */
     sealed interface From {
         From LISTENING = new Listens();
@@ -214,6 +216,12 @@ final class Transports implements LinkDriver {
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.dialUnnamed(address, connected, failure);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override

@@ -8,6 +8,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.gnutella.head.Head;
+import dev.starling.gnutella.head.HeadReader;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -115,9 +117,12 @@ public final class TrackerServer implements AutoCloseable {
         return HttpTracker.sizes(told);
     }
 
-    /** One question by HTTP. */
+    /** Serves one HTTP request. The tracker also runs in the simulator, so it uses the sans-IO parser. */
     private final class Asked implements ByteLink.Talk {
         private static final Duration WITHIN = Duration.ofSeconds(15);
+
+        private final HeadReader reader = new HeadReader(QUESTION_BYTES_MAX, StandardCharsets.ISO_8859_1);
+        private boolean responded;
 
         @Override
         public void begin(ByteLink link) {
@@ -126,16 +131,13 @@ public final class TrackerServer implements AutoCloseable {
 
         @Override
         public void received(ByteLink link, ByteBuffer data) {
-            String head = StandardCharsets.ISO_8859_1.decode(data.duplicate()).toString();
-            int end = head.indexOf("\r\n\r\n");
-            if (end < 0) {
-                if (head.length() > QUESTION_BYTES_MAX) {
-                    throw new IllegalArgumentException("too long");
-                }
+            Head head = responded ? null : reader.read(data);
+            data.position(data.limit());
+            if (head == null) {
                 return;
             }
-            data.position(data.limit());
-            String[] line = head.substring(0, head.indexOf("\r\n")).split(" ", 3);
+            responded = true;
+            String[] line = head.line().split(" ", 3);
             int question = line.length < 2 ? -1 : line[1].indexOf('?');
             Endpoint from = link.link().remoteAddress().endpoint().orElseThrow();
             String path = question < 0 ? "" : line[1].substring(0, question);
@@ -156,10 +158,12 @@ public final class TrackerServer implements AutoCloseable {
         }
 
         private static void answer(ByteLink link, String status, byte[] body) {
+            Head head = new Head("HTTP/1.1 " + status)
+                    .with("Content-Type", "text/plain")
+                    .with("Content-Length", Integer.toString(body.length))
+                    .with("Connection", "close");
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            all.writeBytes(("HTTP/1.1 " + status + "\r\nContent-Type: text/plain\r\nContent-Length: " + body.length
-                            + "\r\nConnection: close\r\n\r\n")
-                    .getBytes(StandardCharsets.US_ASCII));
+            all.writeBytes(head.encode(Head.LineEnd.CR_LF).toArray());
             all.writeBytes(body);
             link.send(all.toByteArray());
             link.finish();

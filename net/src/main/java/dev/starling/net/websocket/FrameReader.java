@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.websocket;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
  * Reads WebSocket frames (RFC 6455 §5) from bytes cut anywhere. The payload of a binary frame is handed on as it comes,
  * so that a long frame costs no memory; nothing is kept but a head and the payload of a control frame.
  */
-final class FrameReader {
+public final class FrameReader {
     /** Longer ones are refused; since none is collected, this only limits what we are willing to count. */
-    static final long FRAME_BYTES_MAX = 1L << 30;
+    public static final long FRAME_BYTES_MAX = 1L << 30;
 
     private static final int HEAD_BYTES_MAX = 14;
     private static final int FINAL = 0x80;
@@ -19,7 +19,7 @@ final class FrameReader {
     private static final byte[] NOTHING = {};
 
     /** Takes what was read; called at most once in a call, but for the end of a message. */
-    interface Sink {
+    public interface Sink {
         /** Bytes of the stream, lent; never empty. */
         void data(ByteBuffer piece);
 
@@ -47,12 +47,12 @@ final class FrameReader {
     private byte[] control = NOTHING;
 
     /** @param masked whether the frames come from a client, which masks them */
-    FrameReader(boolean masked, Sink sink) {
+    public FrameReader(boolean masked, Sink sink) {
         this(masked, false, sink);
     }
 
     /** @param texts whether messages may be texts, too */
-    FrameReader(boolean masked, boolean texts, Sink sink) {
+    public FrameReader(boolean masked, boolean texts, Sink sink) {
         this.masked = masked;
         this.texts = texts;
         this.sink = sink;
@@ -64,7 +64,7 @@ final class FrameReader {
      *
      * @param in is written to, since the mask is removed in place
      */
-    void read(ByteBuffer in) throws FrameException {
+    public void read(ByteBuffer in) throws FrameException {
         if (closed) {
             in.position(in.limit());
         } else if (!inPayload) {

@@ -1,13 +1,13 @@
-package dev.starling.net.tcp;
+package dev.starling.net.http;
 
 /** An HTTP message that is not taken: the status to answer a request with, and why, for people. */
-final class HttpException extends Exception {
+public final class HttpException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    final int status;
-    final String reason;
+    public final int status;
+    public final String reason;
 
-    HttpException(int status, String message) {
+    public HttpException(int status, String message) {
         super(message, null, false, false);
         this.reason = message;
         this.status = status;

@@ -1,5 +1,7 @@
-package dev.starling.net.tcp;
+package dev.starling.net.websocket;
 
+import dev.starling.net.http.HttpException;
+import dev.starling.net.http.HttpHead;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,20 +13,20 @@ import java.util.random.RandomGenerator;
  * What both sides say when a connection becomes a WebSocket (RFC 6455 §4). Any Origin is welcome: browsers are peers, no
  * cookie or address gives anybody a right here, and who the other side is comes out in the secure channel inside.
  */
-final class WsHandshake {
+public final class WsHandshake {
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int KEY_BYTES = 16;
 
     private WsHandshake() {}
 
-    static String newKey(RandomGenerator random) {
+    public static String newKey(RandomGenerator random) {
         byte[] key = new byte[KEY_BYTES];
         random.nextBytes(key);
         return Base64.getEncoder().encodeToString(key);
     }
 
     /** The answer to a key. */
-    static String accept(String key) {
+    public static String accept(String key) {
         try {
             MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
             byte[] digest = sha1.digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.ISO_8859_1));
@@ -34,8 +36,8 @@ final class WsHandshake {
         }
     }
 
-    static String request(LinkAddress to, String key) {
-        return "GET " + to.path() + " HTTP/1.1\r\nHost: " + to.host()
+    public static String request(String host, String target, String key) {
+        return "GET " + target + " HTTP/1.1\r\nHost: " + host
                 + "\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: " + key
                 + "\r\nSec-WebSocket-Version: 13\r\n\r\n";
     }
@@ -47,9 +49,9 @@ final class WsHandshake {
      * @return its key
      * @throws HttpException with the status to answer
      */
-    static String checkRequest(HttpHead head, String path) throws HttpException {
+    public static String checkRequest(HttpHead head, String path) throws HttpException {
         String[] line = head.line().split(" ", -1);
-        require(line.length == 3, 400, "a request line that is none");
+        require(line.length == 3, 400, "the request line is invalid");
         require(line[2].equals("HTTP/1.1"), 400, "another version than HTTP/1.1");
         require(head.headers().getOrDefault("host", List.of()).size() == 1, 400, "not exactly one Host");
         boolean upgrade = head.has("upgrade", "websocket") && head.has("connection", "upgrade");
@@ -76,24 +78,24 @@ final class WsHandshake {
     }
 
     /** The first subprotocol that is offered, as Node's {@code ws} chooses; empty for none. */
-    static String subprotocol(HttpHead head) {
+    public static String subprotocol(HttpHead head) {
         return head.tokens("sec-websocket-protocol").stream()
                 .filter(token -> token.matches("[\\w!#$%&'*+.^`|~-]+"))
                 .findFirst()
                 .orElse("");
     }
 
-    static String answer(String key) {
+    public static String answer(String key) {
         return answer(key, "");
     }
 
-    static String answer(String key, String subprotocol) {
+    public static String answer(String key, String subprotocol) {
         return "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: "
                 + accept(key) + (subprotocol.isEmpty() ? "" : "\r\nSec-WebSocket-Protocol: " + subprotocol)
                 + "\r\n\r\n";
     }
 
-    static String refusal(HttpException why) {
+    public static String refusal(HttpException why) {
         String reason = switch (why.status) {
             case 404 -> "Not Found";
             case 414 -> "URI Too Long";
@@ -114,7 +116,7 @@ final class WsHandshake {
      *
      * @throws HttpException when it does not agree to a WebSocket as we know it
      */
-    static void checkAnswer(HttpHead head, String key) throws HttpException {
+    public static void checkAnswer(HttpHead head, String key) throws HttpException {
         String[] line = head.line().split(" ", 3);
         require(line.length >= 2 && line[0].startsWith("HTTP/1."), 400, "it does not speak HTTP/1.1");
         require(line[1].equals("101"), 400, "it answered with status " + printable(line[1]) + advice(line[1]));
@@ -132,7 +134,7 @@ final class WsHandshake {
         return switch (status) {
             case "400", "426" ->
                 "; a proxy in front of the host has to speak HTTP/1.1 to it, and to pass on the headers Upgrade and Connection";
-            case "403", "404" -> "; the server has no WebSocket for this name and path, which /http-path/… tells";
+            case "403", "404" -> "; the server has no WebSocket for this name and path (in a multiaddr, /http-path/… sets the path)";
             case "502", "503", "504" -> "; a proxy is there, and the host behind it does not answer";
             default -> "";
         };

@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.websocket;
 
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -16,7 +16,7 @@ public final class Backlog {
 
     private final int eachMax;
     private final long allMax;
-    private final Set<WebConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     /** How many wait for each; guarded by itself, as the sum is. */
     private final IdentityHashMap<byte[], Integer> shared = new IdentityHashMap<>();
 
@@ -39,11 +39,11 @@ public final class Backlog {
         }
     }
 
-    void joins(WebConnection connection) {
+    void joins(WebSocketConnection connection) {
         connections.add(connection);
     }
 
-    void leaves(WebConnection connection) {
+    void leaves(WebSocketConnection connection) {
         connections.remove(connection);
     }
 
@@ -75,12 +75,12 @@ public final class Backlog {
         // Those who were let go hold what they are being sent for a moment more.
         while (bytes()
                         - connections.stream()
-                                .mapToLong(WebConnection::heldForNothing)
+                                .mapToLong(WebSocketConnection::heldForNothing)
                                 .sum()
                 > allMax) {
-            Optional<WebConnection> most = connections.stream()
+            Optional<WebSocketConnection> most = connections.stream()
                     .filter(connection -> connection.held() > 0)
-                    .max(Comparator.comparingInt(WebConnection::held));
+                    .max(Comparator.comparingInt(WebSocketConnection::held));
             if (most.isEmpty()) {
                 return;
             }

@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.websocket;
 
 import dev.starling.net.loop.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -8,18 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** The heads of WebSocket frames that we send, and the mask (RFC 6455 §5.2, §5.3). */
-final class FrameHead {
-    static final int CONTINUATION = 0;
-    static final int TEXT = 1;
-    static final int BINARY = 2;
-    static final int CLOSE = 8;
-    static final int PING = 9;
-    static final int PONG = 10;
+public final class FrameHead {
+    public static final int CONTINUATION = 0;
+    public static final int TEXT = 1;
+    public static final int BINARY = 2;
+    public static final int CLOSE = 8;
+    public static final int PING = 9;
+    public static final int PONG = 10;
 
     /** The longest payload of Close, Ping and Pong. */
-    static final int CONTROL_BYTES_MAX = 125;
+    public static final int CONTROL_BYTES_MAX = 125;
 
-    static final int NORMAL = 1000;
+    public static final int NORMAL = 1000;
 
     private static final int FINAL = 0x80;
     private static final int MASKED = 0x80;
@@ -30,7 +30,7 @@ final class FrameHead {
     private FrameHead() {}
 
     /** Room for any head. */
-    static int headroom(boolean masked) {
+    public static int headroom(boolean masked) {
         return masked ? 10 + MASK_BYTES : 10;
     }
 
@@ -39,7 +39,7 @@ final class FrameHead {
      *
      * @param mask the masking key where {@code masked}
      */
-    static void seal(ByteBuf bytes, int opcode, boolean masked, int mask) {
+    public static void seal(ByteBuf bytes, int opcode, boolean masked, int mask) {
         int length = bytes.readableBytes();
         if (masked) {
             xor(bytes.nioBuffer(), mask);
@@ -63,13 +63,15 @@ final class FrameHead {
         }
     }
 
-    /** What stands before so many bytes that are not masked. */
-    static byte[] head(int opcode, int length) {
-        return head(opcode, length, true);
+    /** Returns the head of a client's frame. */
+    static byte[] maskedHead(int opcode, int length, boolean last, int mask) {
+        byte[] head = head(opcode, length, last);
+        head[1] |= (byte) MASKED;
+        return ByteBuffer.allocate(head.length + MASK_BYTES).put(head).putInt(mask).array();
     }
 
-    /** The same for a fragment, which may be the last of its message. */
-    static byte[] head(int opcode, int length, boolean last) {
+    /** Returns the head of a server's frame; {@code last} marks the last fragment of a message. */
+    public static byte[] head(int opcode, int length, boolean last) {
         ByteBuffer head = ByteBuffer.allocate(headroom(false)).put((byte) (last ? FINAL | opcode : opcode));
         if (length < LENGTH_16) {
             head.put((byte) length);
@@ -82,7 +84,7 @@ final class FrameHead {
     }
 
     /** A Close, Ping or Pong. */
-    static ByteBuf control(int opcode, byte[] payload, boolean masked, int mask) {
+    public static ByteBuf control(int opcode, byte[] payload, boolean masked, int mask) {
         int headroom = headroom(masked);
         ByteBuf frame = EventLoops.buffers().directBuffer(headroom + payload.length);
         frame.setIndex(headroom, headroom).writeBytes(payload);
@@ -91,7 +93,7 @@ final class FrameHead {
     }
 
     /** The payload of a Close. */
-    static byte[] closing(int code, String reason) {
+    public static byte[] closing(int code, String reason) {
         byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
         byte[] payload = new byte[2 + Math.min(text.length, CONTROL_BYTES_MAX - 2)];
         payload[0] = (byte) (code >>> 8);
@@ -105,7 +107,7 @@ final class FrameHead {
      *
      * @param mask the key, its first byte uppermost, as it applies to the first byte here
      */
-    static void xor(ByteBuffer bytes, int mask) {
+    public static void xor(ByteBuffer bytes, int mask) {
         bytes.order(ByteOrder.BIG_ENDIAN);
         long wide = ((mask & 0xffff_ffffL) << 32) | (mask & 0xffff_ffffL);
         int at = bytes.position();

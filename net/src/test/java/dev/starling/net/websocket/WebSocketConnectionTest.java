@@ -1,4 +1,4 @@
-package dev.starling.net.tcp;
+package dev.starling.net.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a browser's connection holds and writes, without a network. */
-class WebConnectionTest {
+class WebSocketConnectionTest {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-    private WebConnection reading(byte[] input) {
+    private WebSocketConnection reading(byte[] input) {
         Socket socket = new Socket() {
             @Override
             public InputStream getInputStream() {
@@ -32,10 +32,10 @@ class WebConnectionTest {
             @Override
             public void shutdownOutput() {}
         };
-        return new WebConnection(socket, 64 << 20, new Backlog(1 << 20, 1 << 30));
+        return new WebSocketConnection(socket, 64 << 20, new Backlog(1 << 20, 1 << 30), null);
     }
 
-    private record AtText(Runnable then) implements WebConnection.Messages {
+    private record AtText(Runnable then) implements WebSocketConnection.Listener {
         @Override
         public void binary(byte[] message) {}
 
@@ -46,23 +46,23 @@ class WebConnectionTest {
     }
 
     /** All frames that it writes, as hexadecimal text. */
-    private String frames(WebConnection connection) throws Exception {
+    private String frames(WebSocketConnection connection) throws Exception {
         connection.dismiss(1000, "");
         connection.write();
-        return HexFormat.of().formatHex(written.toByteArray()).split("0d0a0d0a", 2)[1];
+        return HexFormat.of().formatHex(written.toByteArray());
     }
 
     @Test
     void of_pings_that_wait_the_latest_alone_is_answered() throws Exception {
-        try (WebConnection connection = reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
-            connection.messages(new AtText(() -> {}), 1000);
+        try (WebSocketConnection connection = reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
+            connection.read(new AtText(() -> {}), 1000);
             assertThat(frames(connection)).isEqualTo("8a0107" + "880203e8");
         }
     }
 
     @Test
     void empty_messages_that_wait_count_too() throws Exception {
-        try (WebConnection connection = reading(new byte[0])) {
+        try (WebSocketConnection connection = reading(new byte[0])) {
             for (int i = 0; i < 30_000; i++) {
                 connection.send("");
             }
@@ -77,8 +77,8 @@ class WebConnectionTest {
         ByteBuffer input = ByteBuffer.allocate(length + 14 + 2 * text.length);
         input.put(text).putShort((short) 0x82ff).putLong(length).put(input.capacity() - text.length, text);
         List<Long> used = new ArrayList<>();
-        try (WebConnection connection = reading(input.array())) {
-            connection.messages(new AtText(() -> used.add(usedBytes())), 1000);
+        try (WebSocketConnection connection = reading(input.array())) {
+            connection.read(new AtText(() -> used.add(usedBytes())), 1000);
         }
         assertThat(used.get(1) - used.get(0)).isLessThan(length / 2);
     }
@@ -90,7 +90,7 @@ class WebConnectionTest {
 
     @Test
     void who_reads_a_long_message_is_asked_on_the_way_whether_he_is_there() throws Exception {
-        try (WebConnection connection = reading(new byte[0])) {
+        try (WebSocketConnection connection = reading(new byte[0])) {
             connection.send(new byte[(64 << 10) + 1]);
             assertThat(frames(connection).replace("7e8000" + "00".repeat(32 << 10), "-"))
                     .isEqualTo("02-" + "8900" + "00-" + "8900" + "800100" + "880203e8");

@@ -1,0 +1,173 @@
+package dev.starling.net.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+
+/** One accepted connection of an {@link HttpServer}: the request loop, the input buffer and the timeouts. Only its own thread reads and writes. */
+final class HttpConnection implements AutoCloseable {
+    /** The longest silence within a streamed request body, and after a streamed response. */
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+
+    static final Duration LINGER_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(120);
+    private static final int READ_BYTES = 16 << 10;
+    /** Longer writes are split, so that the write timeout measures progress. */
+    private static final int WRITE_BYTES = 256 << 10;
+
+    private static final int LINGER_READS_MAX = 8;
+
+    private final Socket socket;
+    private final ServerLimits limits;
+    private final ByteBuf input = Unpooled.wrappedBuffer(new byte[READ_BYTES]).clear();
+    private long requestDeadlineNs;
+    private volatile long writeStartNs;
+    private volatile boolean writing;
+
+    HttpConnection(Socket socket, ServerLimits limits) {
+        this.socket = socket;
+        this.limits = limits;
+    }
+
+    Socket socket() {
+        return socket;
+    }
+
+    /** Serves requests until the connection must be closed. */
+    void serve(HttpServer.Handler handler) throws IOException {
+        socket.setTcpNoDelay(true);
+        try {
+            HttpExchange exchange;
+            do {
+                exchange = new HttpExchange(this, readHead(), limits.keepAlive());
+                handler.handle(exchange);
+            } while (exchange.isReusable() && (input.isReadable() || fill(limits.requestTimeout())));
+        } catch (HttpException invalid) {
+            handler.rejected(invalid.reason);
+            byte[] text = (invalid.reason + "\n").getBytes(StandardCharsets.UTF_8);
+            Map<String, String> headers = Map.of(
+                    "Content-Type", "text/plain; charset=utf-8",
+                    "X-Content-Type-Options", "nosniff",
+                    "Content-Length", Integer.toString(text.length),
+                    "Connection", "close");
+            OutputStream out = output();
+            new ResponseWriter(out).head(invalid.status, headers);
+            out.write(text);
+            linger(LINGER_TIMEOUT);
+        }
+    }
+
+    private HttpHead readHead() throws IOException, HttpException {
+        requestDeadlineNs = System.nanoTime() + limits.requestTimeout().toNanos();
+        HttpHead.Collector collector =
+                new HttpHead.Collector(limits.lineBytesMax(), limits.headBytesMax(), limits.headersMax());
+        while (!collector.take(input)) {
+            if (!fill(requestTimeLeft())) {
+                throw new EOFException("the connection ended inside a request");
+            }
+        }
+        return collector.head();
+    }
+
+    /** Returns what is left of the current request's timeout. */
+    Duration requestTimeLeft() throws SocketTimeoutException {
+        long leftNs = requestDeadlineNs - System.nanoTime();
+        if (leftNs <= 0) {
+            throw new SocketTimeoutException(
+                    "no complete request within " + limits.requestTimeout().toMillis() + " ms");
+        }
+        return Duration.ofNanos(leftNs);
+    }
+
+    /** Replaces the buffer's content with new bytes. Returns false at the end of the stream. */
+    private boolean fill(Duration timeout) throws IOException {
+        int count = readSocket(input.array(), 0, input.capacity(), timeout);
+        input.setIndex(0, Math.max(0, count));
+        return count >= 0;
+    }
+
+    private int readSocket(byte[] into, int offset, int length, Duration timeout) throws IOException {
+        socket.setSoTimeout((int) Math.max(1, timeout.toMillis()));
+        return socket.getInputStream().read(into, offset, length);
+    }
+
+    /** Reads bytes that follow the head. Returns -1 at the end of the stream. */
+    int read(byte[] into, int offset, int length, Duration timeout) throws IOException {
+        if (!input.isReadable()) {
+            return readSocket(into, offset, length, timeout);
+        }
+        int count = Math.min(length, input.readableBytes());
+        input.readBytes(into, offset, count);
+        return count;
+    }
+
+    boolean hasBufferedInput() {
+        return input.isReadable();
+    }
+
+    /** Returns an unbuffered stream to the client. Closing it has no effect. */
+    OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                write(new byte[] {(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                try {
+                    for (int done = 0; done < length; done += WRITE_BYTES) {
+                        writeStartNs = System.nanoTime();
+                        writing = true;
+                        socket.getOutputStream().write(bytes, offset + done, Math.min(WRITE_BYTES, length - done));
+                    }
+                } finally {
+                    writing = false;
+                }
+            }
+        };
+    }
+
+    /** Tests whether a write has been blocked for too long. Thread-safe. */
+    boolean isStalled() {
+        return writing && System.nanoTime() - writeStartNs > WRITE_TIMEOUT.toNanos();
+    }
+
+    /**
+     * Sends FIN and waits for the client's. Closing with unread input would send RST, which can destroy a response in flight (RFC 9112
+     * §9.6).
+     *
+     * @return whether the client has closed its side, which it does after it has read the whole response
+     */
+    boolean linger(Duration timeout) throws IOException {
+        socket.shutdownOutput();
+        try {
+            for (int i = 0; i < LINGER_READS_MAX; i++) {
+                if (!fill(timeout)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (SocketTimeoutException stillOpen) {
+            return false;
+        }
+    }
+
+    /** Closes the socket, which ends any blocked read or write. Thread-safe. */
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException ignored) {
+            // The socket is unusable in any case.
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.starling.net.http;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The HTTP/1.1 server for real sockets. Each connection has a virtual thread, so a handler may block, and a slow client slows only its
+ * own handler. Thread-safe.
+ */
+public final class HttpServer implements AutoCloseable {
+    private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(10);
+    private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The application behind a server. Its methods are called on many threads at once. */
+    public interface Handler {
+        /**
+         * Responds to a request.
+         *
+         * @throws HttpException before the response has begun, to reject the request with a plain-text error
+         */
+        void handle(HttpExchange exchange) throws IOException, HttpException;
+
+        /** Reports a request that is rejected with an {@link HttpException}, by the server or by {@link #handle}. */
+        default void rejected(String reason) {}
+
+        /** Reports a connection that was closed because of the connection limits. */
+        default void overloaded() {}
+    }
+
+    private final List<ServerSocket> listeners;
+    private final ServerLimits limits;
+    private final List<Thread> acceptors = new CopyOnWriteArrayList<>();
+    private final Map<HttpConnection, Thread> connections = new ConcurrentHashMap<>();
+    /** Guarded by itself. */
+    private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
+
+    private volatile boolean listening = true;
+
+    /** Takes over bound sockets. No connection is accepted before {@link #start}. */
+    public HttpServer(List<ServerSocket> listeners, ServerLimits limits) {
+        this.listeners = List.copyOf(listeners);
+        this.limits = limits;
+    }
+
+    /** Starts to accept connections. The name is for the threads. */
+    public void start(String name, Handler handler) {
+        for (ServerSocket listener : listeners) {
+            acceptors.add(Thread.ofVirtual().name(name + " acceptor").start(() -> accept(listener, name, handler)));
+        }
+        Thread.ofVirtual().name(name + " watchdog").start(this::closeStalledConnections);
+    }
+
+    /** Returns the port of the first socket. */
+    public int port() {
+        return listeners.getFirst().getLocalPort();
+    }
+
+    /** Tests whether the server has not been stopped. */
+    public boolean isListening() {
+        return listening;
+    }
+
+    private void accept(ServerSocket listener, String name, Handler handler) {
+        while (listening) {
+            try {
+                Socket socket = listener.accept();
+                HttpConnection connection = new HttpConnection(socket, limits);
+                Thread thread = Thread.ofVirtual().name(name).unstarted(() -> serve(connection, handler));
+                if (admit(connection, thread)) {
+                    thread.start();
+                } else {
+                    connection.close();
+                    handler.overloaded();
+                }
+            } catch (IOException closedOrOutOfDescriptors) {
+                if (listening) {
+                    LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
+                }
+            }
+        }
+    }
+
+    private boolean admit(HttpConnection connection, Thread thread) {
+        InetAddress address = connection.socket().getInetAddress();
+        synchronized (connectionsByAddress) {
+            if (connections.size() >= limits.connectionsMax()
+                    || connectionsByAddress.getOrDefault(address, 0) >= limits.connectionsPerAddressMax()) {
+                return false;
+            }
+            connectionsByAddress.merge(address, 1, Integer::sum);
+            connections.put(connection, thread);
+            return true;
+        }
+    }
+
+    private void serve(HttpConnection connection, Handler handler) {
+        try (connection) {
+            connection.serve(handler);
+        } catch (IOException disconnected) {
+            // The client has gone or timed out, so there is no one to send an error to.
+        } finally {
+            synchronized (connectionsByAddress) {
+                connections.remove(connection);
+                connectionsByAddress.computeIfPresent(
+                        connection.socket().getInetAddress(), (address, count) -> count == 1 ? null : count - 1);
+            }
+        }
+    }
+
+    /** Blocking sockets have a timeout for reads, but none for writes. */
+    private void closeStalledConnections() {
+        while (listening || !connections.isEmpty()) {
+            LockSupport.parkNanos(WATCHDOG_INTERVAL.toNanos());
+            connections.keySet().stream().filter(HttpConnection::isStalled).forEach(HttpConnection::close);
+        }
+    }
+
+    /** Frees the ports. Open connections continue. */
+    public void stopListening() {
+        listening = false;
+        for (ServerSocket listener : listeners) {
+            try {
+                listener.close();
+            } catch (IOException ignored) {
+                // The socket accepts nothing more in any case.
+            }
+        }
+        try {
+            // The JDK releases a port only when the thread that is blocked in accept() has returned.
+            for (Thread acceptor : acceptors) {
+                acceptor.join(STOP_TIMEOUT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Interrupts the handlers that are running. This is not part of {@link #close}, because an interrupt closes file channels. */
+    public void interruptHandlers() {
+        connections.values().forEach(Thread::interrupt);
+    }
+
+    /** Frees the ports and closes all connections. */
+    @Override
+    public void close() {
+        stopListening();
+        connections.keySet().forEach(HttpConnection::close);
+    }
+}

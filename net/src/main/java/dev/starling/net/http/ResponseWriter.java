@@ -1,0 +1,77 @@
+package dev.starling.net.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Map;
+
+/**
+ * Writes one response to a blocking stream with Netty's encoder. As a stream, it takes a body of unknown length: the encoder makes chunks
+ * if the head announced them, and {@link #close} ends the body.
+ */
+final class ResponseWriter extends OutputStream {
+    /** Heap buffers, so that an abandoned response leaks nothing. */
+    private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+    private final EmbeddedChannel encoder = new EmbeddedChannel(new HttpResponseEncoder());
+    private final OutputStream out;
+    private boolean closed;
+
+    ResponseWriter(OutputStream out) {
+        this.out = out;
+        encoder.config().setAllocator(HEAP);
+    }
+
+    /**
+     * Writes the status line and the headers.
+     *
+     * @throws IllegalArgumentException if a header has a character that HTTP does not allow, such as a line break
+     */
+    void head(int status, Map<String, String> headers) throws IOException {
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        headers.forEach(response.headers()::set);
+        encode(response);
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+        write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (length > 0) {
+            encode(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, offset, length)));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!closed) {
+            closed = true;
+            encode(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
+    }
+
+    private void encode(HttpObject part) throws IOException {
+        encoder.writeOutbound(part);
+        for (ByteBuf bytes = encoder.readOutbound(); bytes != null; bytes = encoder.readOutbound()) {
+            try {
+                bytes.readBytes(out, bytes.readableBytes());
+            } finally {
+                bytes.release();
+            }
+        }
+    }
+}

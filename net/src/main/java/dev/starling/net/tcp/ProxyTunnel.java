@@ -1,0 +1,66 @@
+package dev.starling.net.tcp;
+
+import dev.starling.core.IpAddress;
+import dev.starling.net.http.HttpUrl;
+import dev.starling.net.http.ProxySettings;
+import dev.starling.net.http.TcpConnector;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A tunnel for plain TCP through the user's proxy. It is opened on a blocking socket, which then moves to an event loop. */
+record ProxyTunnel(ProxySettings proxies, HttpUrl destination) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Returns the tunnel to a host, or empty if the host is local or no proxy applies. Plain TCP has no variable of its own. The proxy
+     * for HTTPS is preferred, because it must support CONNECT.
+     */
+    static Optional<ProxyTunnel> to(String host, int port, ProxySettings proxies) {
+        String name = host.toLowerCase(Locale.ROOT);
+        // An untrusted peer may have chosen the name, and it will be written into a request.
+        if (!name.matches("[a-z0-9._:-]{1,254}") || isLocal(name)) {
+            return Optional.empty();
+        }
+        return List.of("https", "http").stream()
+                .map(scheme -> new ProxyTunnel(proxies, new HttpUrl(scheme, "", name, port, "/")))
+                .filter(ProxyTunnel::hasProxy)
+                .findFirst();
+    }
+
+    private static boolean isLocal(String host) {
+        try {
+            IpAddress ip = IpAddress.parse(host);
+            return ip.isLoopback() || ip.isAny() || ip.isPrivate();
+        } catch (IllegalArgumentException name) {
+            return host.matches("((.*\\.)?localhost|.*\\.local)\\.?");
+        }
+    }
+
+    private boolean hasProxy() {
+        try {
+            return proxies.proxyFor(destination).isPresent();
+        } catch (IOException invalidVariable) {
+            // The connector reports it. A direct connection would go against the user's setting.
+            return true;
+        }
+    }
+
+    /** Connects on a thread of its own, and completes the dial. */
+    void open(Predicate<IpAddress> allowed, TcpDialing dialing) {
+        TcpConnector connector = new TcpConnector(proxies, allowed, Optional.empty(), TIMEOUT);
+        Thread.ofVirtual().name("proxy tunnel").start(() -> {
+            try {
+                dialing.adopt(connector.connect(destination));
+            } catch (IOException e) {
+                dialing.failed(Fault.REFUSED, Fault.text(e));
+            } catch (PeerException filtered) {
+                dialing.failed(Fault.BAD_ADDRESS, "the name resolves to an address that is not allowed");
+            }
+        });
+    }
+}
