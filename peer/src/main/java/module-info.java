@@ -25,4 +25,6 @@ module dev.starling.peer {
     exports dev.starling.peer.local to
             dev.starling.net,
             dev.starling.sim;
+    exports dev.starling.peer.proxy to
+            dev.starling.net;
 }

@@ -16,7 +16,8 @@ class BackoffTest {
 
     @Test
     void the_last_of_the_given_delays_repeats() {
-        assertThat(IntStream.rangeClosed(1, 3).mapToLong(Backoff.of(Duration.ofNanos(1), Duration.ofNanos(10))::delayNs))
+        assertThat(IntStream.rangeClosed(1, 3)
+                        .mapToLong(Backoff.of(Duration.ofNanos(1), Duration.ofNanos(10))::delayNs))
                 .containsExactly(1L, 10L, 10L);
     }
 

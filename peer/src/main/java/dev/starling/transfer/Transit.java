@@ -7,12 +7,12 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
-import dev.starling.peer.http.ProxyDialer;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.wormhole.WormholeKeys;
 import dev.starling.wormhole.transit.Hints;
 import dev.starling.wormhole.transit.TransitKeys;
@@ -179,7 +179,8 @@ final class Transit implements AutoCloseable {
                 host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
             }
         };
-        // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the name.
+        // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the
+        // name.
         dialings.add(ProxyDialer.of(host)
                 .dialThroughProxy(
                         place.host(),

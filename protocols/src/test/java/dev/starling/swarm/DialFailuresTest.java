@@ -28,7 +28,8 @@ final class DialFailuresTest {
 
     @Test
     void the_wait_doubles_up_to_a_most_and_ends_with_success() {
-        DialFailures<String> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<String> backOff =
+                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         long now = 0;
         List<Long> waits = new ArrayList<>();
@@ -50,7 +51,8 @@ final class DialFailuresTest {
 
     @Test
     void what_failed_long_ago_begins_anew() {
-        DialFailures<String> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<String> backOff =
+                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20; i++) {
             backOff.failed("a", i, random);
@@ -62,7 +64,8 @@ final class DialFailuresTest {
 
     @Test
     void the_table_has_a_limit() {
-        DialFailures<Integer> backOff = new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+        DialFailures<Integer> backOff =
+                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100_000; i++) {
             backOff.failed(i, 0, random);

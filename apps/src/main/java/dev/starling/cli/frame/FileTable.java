@@ -42,5 +42,12 @@ public interface FileTable extends AutoCloseable {
      * @param hostNames the public DNS names that the page may be requested by
      */
     record Plan(
-            String host, int port, String code, @Nullable Contents contents, String text, Path into, Set<String> hostNames, Watch watch) {}
+            String host,
+            int port,
+            String code,
+            @Nullable Contents contents,
+            String text,
+            Path into,
+            Set<String> hostNames,
+            Watch watch) {}
 }

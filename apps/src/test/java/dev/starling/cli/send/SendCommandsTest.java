@@ -198,7 +198,9 @@ class SendCommandsTest {
         assertThat(requestPage(port, "files.test")).startsWith("HTTP/1.1 200 ");
         assertThat(requestPage(port, "other.test")).startsWith("HTTP/1.1 403 ").contains("--allow-host");
         sending.stop();
-        assertThat(new Cli().call("send", "--page", "--allow-host", "https://files.test").err())
+        assertThat(new Cli()
+                        .call("send", "--page", "--allow-host", "https://files.test")
+                        .err())
                 .contains("without a scheme or port");
     }
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  * end of a request is never ambiguous.
  */
 public final class HttpExchange implements AutoCloseable {
-    private final HttpConnection connection;
+    private final ServerConnection connection;
     private final HttpHead head;
     private final String method;
     private final String target;
@@ -29,7 +29,7 @@ public final class HttpExchange implements AutoCloseable {
     private boolean keepAlive;
     private boolean complete;
 
-    HttpExchange(HttpConnection connection, HttpHead head, boolean keepAliveAllowed) throws HttpException {
+    HttpExchange(ServerConnection connection, HttpHead head, boolean keepAliveAllowed) throws HttpException {
         this.connection = connection;
         this.head = head;
         String[] line = head.line().split(" ", -1);
@@ -135,7 +135,7 @@ public final class HttpExchange implements AutoCloseable {
                 if (unreadBytes == 0) {
                     return -1;
                 }
-                Duration timeout = withinRequestTimeout ? connection.requestTimeLeft() : HttpConnection.IDLE_TIMEOUT;
+                Duration timeout = withinRequestTimeout ? connection.requestTimeLeft() : ServerConnection.IDLE_TIMEOUT;
                 int count = connection.read(into, offset, (int) Math.min(unreadBytes, length), timeout);
                 if (count < 0) {
                     throw new IOException("it broke off " + unreadBytes + " bytes before its end");
@@ -158,7 +158,7 @@ public final class HttpExchange implements AutoCloseable {
         unlessHead(connection.output()).write(body);
         complete = true;
         if (!keepAlive) {
-            connection.linger(HttpConnection.LINGER_TIMEOUT);
+            connection.linger(ServerConnection.LINGER_TIMEOUT);
         }
     }
 
@@ -197,7 +197,7 @@ public final class HttpExchange implements AutoCloseable {
 
     /** Waits for the client to close the connection after a streamed response. Returns whether it did, and so has read the response. */
     public boolean awaitDelivery() throws IOException {
-        return connection.linger(HttpConnection.IDLE_TIMEOUT);
+        return connection.linger(ServerConnection.IDLE_TIMEOUT);
     }
 
     /** Returns the socket for a protocol upgrade. The server closes it when the handler returns. */

@@ -40,7 +40,7 @@ public final class HttpServer implements AutoCloseable {
     private final List<ServerSocket> listeners;
     private final ServerLimits limits;
     private final List<Thread> acceptors = new CopyOnWriteArrayList<>();
-    private final Map<HttpConnection, Thread> connections = new ConcurrentHashMap<>();
+    private final Map<ServerConnection, Thread> connections = new ConcurrentHashMap<>();
     /** Guarded by itself. */
     private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
 
@@ -74,7 +74,7 @@ public final class HttpServer implements AutoCloseable {
         while (listening) {
             try {
                 Socket socket = listener.accept();
-                HttpConnection connection = new HttpConnection(socket, limits);
+                ServerConnection connection = new ServerConnection(socket, limits);
                 Thread thread = Thread.ofVirtual().name(name).unstarted(() -> serve(connection, handler));
                 if (admit(connection, thread)) {
                     thread.start();
@@ -90,7 +90,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private boolean admit(HttpConnection connection, Thread thread) {
+    private boolean admit(ServerConnection connection, Thread thread) {
         InetAddress address = connection.socket().getInetAddress();
         synchronized (connectionsByAddress) {
             if (connections.size() >= limits.connectionsMax()
@@ -103,7 +103,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private void serve(HttpConnection connection, Handler handler) {
+    private void serve(ServerConnection connection, Handler handler) {
         try (connection) {
             connection.serve(handler);
         } catch (IOException disconnected) {
@@ -121,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
     private void closeStalledConnections() {
         while (listening || !connections.isEmpty()) {
             LockSupport.parkNanos(WATCHDOG_INTERVAL.toNanos());
-            connections.keySet().stream().filter(HttpConnection::isStalled).forEach(HttpConnection::close);
+            connections.keySet().stream().filter(ServerConnection::isStalled).forEach(ServerConnection::close);
         }
     }
 
@@ -154,6 +154,6 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         stopListening();
-        connections.keySet().forEach(HttpConnection::close);
+        connections.keySet().forEach(ServerConnection::close);
     }
 }

@@ -95,7 +95,12 @@ public final class FilePage implements AutoCloseable {
     private final Map<InetAddress, Integer> guesses = new HashMap<>();
     private int allGuesses;
 
-    private FilePage(ServerSocket listening, Settings settings, @Nullable Contents contents, String text, Set<String> hostNames) {
+    private FilePage(
+            ServerSocket listening,
+            Settings settings,
+            @Nullable Contents contents,
+            String text,
+            Set<String> hostNames) {
         guard = RequestGuard.forLocalNetwork(hostNames);
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_FROM_ONE_MAX));
         this.settings = settings;
@@ -116,7 +121,8 @@ public final class FilePage implements AutoCloseable {
     }
 
     /** Like {@link #open(Settings, Contents, String)}, but also accepts these public DNS names in the Host header. */
-    public static FilePage open(Settings settings, @Nullable Contents contents, String text, Set<String> hostNames) throws IOException {
+    public static FilePage open(Settings settings, @Nullable Contents contents, String text, Set<String> hostNames)
+            throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         FilePage page = new FilePage(socket, settings, contents, text, hostNames);
         page.server.start("file page", page.new Requests());

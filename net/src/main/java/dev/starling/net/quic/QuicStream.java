@@ -243,7 +243,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         if (last != null && last.writableBytes() >= bytes) {
             last.writeBytes(data);
         } else {
-            out.add(EventLoops.buffers().directBuffer(Math.max(bytes, PIECE_BYTES)).writeBytes(data));
+            out.add(EventLoops.buffers()
+                    .directBuffer(Math.max(bytes, PIECE_BYTES))
+                    .writeBytes(data));
         }
         all.pushSoon(this);
     }

@@ -155,7 +155,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
         } catch (IllegalArgumentException noInterface) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, Fault.text(noInterface), noInterface);
         } catch (CannotBind e) {
-            throw BindErrors.quic(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e.problem()), e.problem());
+            throw BindErrors.quic(
+                    address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e.problem()), e.problem());
         }
         Listening made = new QuicListening(this, socket, wanted);
         if (made.addresses().isEmpty()) {

@@ -236,7 +236,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return dial(address, connected, failure, TcpDialing::beginFromAnyPort);
     }
 
-    /** Implements {@link dev.starling.peer.http.ProxyDialer} with the given settings. */
+    /** Implements {@link dev.starling.peer.proxy.ProxyDialer} with the given settings. */
     public Optional<Dialing> dialThroughProxy(
             ProxySettings proxies,
             String host,
@@ -488,7 +488,8 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         boolean interrupted = false;
         while (true) {
             try {
-                if (done.await(100, TimeUnit.MILLISECONDS) || of.stream().allMatch(loop -> loop.io().isTerminated())) {
+                if (done.await(100, TimeUnit.MILLISECONDS)
+                        || of.stream().allMatch(loop -> loop.io().isTerminated())) {
                     break;
                 }
             } catch (InterruptedException e) {

@@ -41,8 +41,8 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     /** The connection stands; this side waits for the usual time, or some times longer. */
     final void begin(int timesLonger) {
         long ns = timesLonger * driver.options().upgradeTimeout().toNanos();
-        timeout = loop.io().schedule(
-                () -> fail(Fault.TIMEOUT, "the HTTP exchange took too long"), ns, TimeUnit.NANOSECONDS);
+        timeout = loop.io()
+                .schedule(() -> fail(Fault.TIMEOUT, "the HTTP exchange took too long"), ns, TimeUnit.NANOSECONDS);
         channel.config().setAutoRead(true);
     }
 

@@ -99,7 +99,8 @@ public record LocalCall(URI page, String token) {
         }
         byte[] body = socket.getInputStream().readNBytes(Integer.parseInt(length));
         if (body.length < Integer.parseInt(length)) {
-            throw new EOFException("the response of " + page + " ended after " + body.length + " of " + length + " bytes");
+            throw new EOFException(
+                    "the response of " + page + " ended after " + body.length + " of " + length + " bytes");
         }
         return new Answer(Integer.parseInt(head.line().substring(9, 12)), new String(body, StandardCharsets.UTF_8));
     }

@@ -151,7 +151,8 @@ public final class LocalServer implements AutoCloseable {
             throw new HttpException(400, "the request target is invalid: " + e.getReason());
         }
         String path = String.valueOf(target.getPath());
-        Optional<WebAnswer> refusal = gatekeeper.refusal(exchange.method(), path, exchange.head().headers());
+        Optional<WebAnswer> refusal =
+                gatekeeper.refusal(exchange.method(), path, exchange.head().headers());
         if (refusal.isPresent()) {
             exchange.closeAfterResponse();
             return refusal.get();

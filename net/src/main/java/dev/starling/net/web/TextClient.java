@@ -49,18 +49,15 @@ public final class TextClient implements TextLink {
      * @throws PeerException with BAD_ADDRESS if the URL is not that of a WebSocket server
      */
     public static TextClient open(URI server, Handler handler) {
-        return open(
-                server,
-                handler,
-                new ProxySettings(System.getenv()),
-                () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+        return open(server, handler, new ProxySettings(System.getenv()), () ->
+                (SSLSocketFactory) SSLSocketFactory.getDefault());
     }
 
     static TextClient open(URI server, Handler handler, ProxySettings proxies, Supplier<SSLSocketFactory> tls) {
         HttpUrl url = parse(server);
         boolean loopback = url.host().matches("localhost|127(\\.[0-9]+){3}|::1");
-        TcpConnector connector =
-                new TcpConnector(loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
+        TcpConnector connector = new TcpConnector(
+                loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
         TextClient client = new TextClient(handler);
         Thread.ofVirtual()
                 .name("websocket client")

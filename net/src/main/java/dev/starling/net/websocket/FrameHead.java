@@ -67,7 +67,10 @@ public final class FrameHead {
     static byte[] maskedHead(int opcode, int length, boolean last, int mask) {
         byte[] head = head(opcode, length, last);
         head[1] |= (byte) MASKED;
-        return ByteBuffer.allocate(head.length + MASK_BYTES).put(head).putInt(mask).array();
+        return ByteBuffer.allocate(head.length + MASK_BYTES)
+                .put(head)
+                .putInt(mask)
+                .array();
     }
 
     /** Returns the head of a server's frame; {@code last} marks the last fragment of a message. */

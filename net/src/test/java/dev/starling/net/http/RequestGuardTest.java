@@ -43,7 +43,8 @@ class RequestGuardTest {
     @Test
     void a_public_name_is_accepted_only_if_the_user_has_allowed_exactly_that_name() {
         RequestGuard named = RequestGuard.forLocalNetwork(Set.of("Files.example.org"));
-        assertThat(List.of("files.example.org", "FILES.example.org:8443", "10.0.0.2")).allMatch(named::allowsHost);
+        assertThat(List.of("files.example.org", "FILES.example.org:8443", "10.0.0.2"))
+                .allMatch(named::allowsHost);
         assertThat(List.of("example.org", "x.files.example.org", "files.example.org.other.test", ""))
                 .noneMatch(named::allowsHost);
     }

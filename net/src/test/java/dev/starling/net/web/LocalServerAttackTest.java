@@ -46,7 +46,14 @@ final class LocalServerAttackTest {
     @BeforeEach
     void open() throws IOException {
         ServerLimits usual = LocalServer.LIMITS;
-        ServerLimits limits = new ServerLimits(usual.connectionsMax(), usual.connectionsPerAddressMax(), Duration.ofSeconds(REQUEST_SECONDS_MAX), usual.lineBytesMax(), usual.headBytesMax(), usual.headersMax(), usual.keepAlive());
+        ServerLimits limits = new ServerLimits(
+                usual.connectionsMax(),
+                usual.connectionsPerAddressMax(),
+                Duration.ofSeconds(REQUEST_SECONDS_MAX),
+                usual.lineBytesMax(),
+                usual.headBytesMax(),
+                usual.headersMax(),
+                usual.keepAlive());
         server = LocalServer.open(new LocalServer.Settings("localhost", 0, TOKEN, BODY_MAX), this::answer, limits);
         port = server.port();
     }
@@ -449,9 +456,12 @@ final class LocalServerAttackTest {
     void one_connection_carries_several_requests() throws IOException {
         String post = "POST /api/control HTTP/1.1\r\n" + allowed() + "Content-Length: 2\r\n\r\n{}";
         String head = "HEAD / HTTP/1.1\r\n" + host() + "\r\n";
-        RawHttp.Reply reply = RawHttp.send(port, post + head + "GET / HTTP/1.1\r\n" + host() + "Connection: close\r\n\r\n");
+        RawHttp.Reply reply =
+                RawHttp.send(port, post + head + "GET / HTTP/1.1\r\n" + host() + "Connection: close\r\n\r\n");
         assertThat(reply.answers()).isEqualTo(3);
-        assertThat(reply.text()).contains("\r\n\r\n{}HTTP/1.1 200", "\r\n\r\nHTTP/1.1 200").endsWith("\r\n\r\n{}");
+        assertThat(reply.text())
+                .contains("\r\n\r\n{}HTTP/1.1 200", "\r\n\r\nHTTP/1.1 200")
+                .endsWith("\r\n\r\n{}");
     }
 
     @Test

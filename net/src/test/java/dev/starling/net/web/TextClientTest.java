@@ -86,11 +86,8 @@ class TextClientTest implements TextLink.Handler {
     }
 
     private TextClient open(String url, Map<String, String> environment) {
-        return TextClient.open(
-                URI.create(url),
-                this,
-                new ProxySettings(environment),
-                () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+        return TextClient.open(URI.create(url), this, new ProxySettings(environment), () ->
+                (SSLSocketFactory) SSLSocketFactory.getDefault());
     }
 
     @Test

@@ -54,7 +54,8 @@ class WebSocketConnectionTest {
 
     @Test
     void of_pings_that_wait_the_latest_alone_is_answered() throws Exception {
-        try (WebSocketConnection connection = reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
+        try (WebSocketConnection connection =
+                reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
             connection.read(new AtText(() -> {}), 1000);
             assertThat(frames(connection)).isEqualTo("8a0107" + "880203e8");
         }

@@ -1,4 +1,4 @@
-package dev.starling.peer.http;
+package dev.starling.peer.proxy;
 
 import dev.starling.core.IpAddress;
 import dev.starling.peer.link.Dialing;

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** One accepted connection of an {@link HttpServer}: the request loop, the input buffer and the timeouts. Only its own thread reads and writes. */
-final class HttpConnection implements AutoCloseable {
+final class ServerConnection implements AutoCloseable {
     /** The longest silence within a streamed request body, and after a streamed response. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -32,7 +32,7 @@ final class HttpConnection implements AutoCloseable {
     private volatile long writeStartNs;
     private volatile boolean writing;
 
-    HttpConnection(Socket socket, ServerLimits limits) {
+    ServerConnection(Socket socket, ServerLimits limits) {
         this.socket = socket;
         this.limits = limits;
     }
