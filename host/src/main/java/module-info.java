@@ -12,15 +12,23 @@ module dev.starling.host {
 
     exports dev.starling.dht;
     exports dev.starling.peer;
+    exports dev.starling.peer.concurrent to
+            dev.starling.programs,
+            dev.starling.transfer;
     exports dev.starling.peer.host;
-    exports dev.starling.peer.link;
-    exports dev.starling.peer.protocol;
-    exports dev.starling.reach;
-    exports dev.starling.topics;
+    exports dev.starling.peer.http to
+            dev.starling.net;
     exports dev.starling.peer.journal to
             dev.starling.documents,
             dev.starling.net;
+    exports dev.starling.peer.link;
     exports dev.starling.peer.local to
             dev.starling.net,
             dev.starling.simulator;
+    exports dev.starling.peer.protocol;
+    exports dev.starling.peer.proxy to
+            dev.starling.net,
+            dev.starling.transfer;
+    exports dev.starling.reach;
+    exports dev.starling.topics;
 }

@@ -6,11 +6,13 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.wormhole.WormholeKeys;
 import dev.starling.wormhole.transit.Hints;
 import dev.starling.wormhole.transit.TransitKeys;
@@ -41,7 +43,7 @@ final class Transit implements AutoCloseable {
     private final boolean sender;
     private final Optional<Hints.Place> relay;
     private final ThisMachine machine;
-    private final Letters<PlainPipe> found;
+    private final MessageQueue<PlainPipe> found;
     /** The same on all connections by way of a relay. */
     private final Bytes side;
 
@@ -62,7 +64,7 @@ final class Transit implements AutoCloseable {
         this.sender = sender;
         relay = options.relay();
         machine = ThisMachine.meetingAt(options.server());
-        found = new Letters<>(host);
+        found = new MessageQueue<>(host);
         keys = host.pending();
         side = drawn(host, SIDE_BYTES);
         if (options.listens()) {
@@ -85,7 +87,7 @@ final class Transit implements AutoCloseable {
             host.home().random().nextBytes(bytes);
             drawn.complete(Bytes.wrap(bytes));
         });
-        return drawn.await(Letters.FOREVER).orElseThrow();
+        return drawn.await(MessageQueue.FOREVER).orElseThrow();
     }
 
     /** Where the other side may come in. */
@@ -171,12 +173,22 @@ final class Transit implements AutoCloseable {
             reasons.add(place + " is no address");
             return;
         }
-        dialings.add(host.dialPlainly(address, link -> reached(link, place, relayed), (code, reason) -> {
+        Dialing.Failure failure = (code, reason) -> {
             reasons.addIfAbsent(reason);
             if (relayed) {
                 host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
             }
-        }));
+        };
+        // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the
+        // name.
+        dialings.add(ProxyDialer.of(host)
+                .dialThroughProxy(
+                        place.host(),
+                        place.port(),
+                        ip -> isOwnRelay(place) || !machine.refuses(ip.toString()),
+                        link -> connected(link, place, relayed),
+                        failure)
+                .orElseGet(() -> host.dialPlainly(address, link -> reached(link, place, relayed), failure)));
     }
 
     private boolean isOwnRelay(Hints.Place place) {
@@ -196,6 +208,10 @@ final class Transit implements AutoCloseable {
             unwanted.abort();
             return unwanted;
         }
+        return connected(link, place, relayed);
+    }
+
+    private LinkHandler connected(Link link, Hints.Place place, boolean relayed) {
         if (!relayed) {
             hasReached = true;
         }
@@ -248,7 +264,7 @@ final class Transit implements AutoCloseable {
             }
         }
         if (ours) {
-            pipe.patience(Letters.FOREVER);
+            pipe.patience(MessageQueue.FOREVER);
             hasFound = true;
             found.put(pipe);
         } else {

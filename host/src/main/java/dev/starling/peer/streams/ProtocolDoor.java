@@ -23,18 +23,20 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
+import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /** A host as its protocols see it. */
 record ProtocolDoor(
         StreamHost host, Identity identity, LinkLoop home, Transports links, WorldDriver driver, SwarmRun swarm)
-        implements ProtocolHost {
+        implements ProtocolHost, ProxyDialer {
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);
@@ -222,6 +224,12 @@ record ProtocolDoor(
     @Override
     public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override

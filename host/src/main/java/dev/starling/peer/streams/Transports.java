@@ -15,6 +15,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peer.streams.known.Recent;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
@@ -26,9 +27,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** All ways in which a host connects: those of its protocols first, then its world's. */
-final class Transports implements LinkDriver {
+final class Transports implements LinkDriver, ProxyDialer {
     /** From which port to dial. */
     sealed interface From {
         From LISTENING = new Listens();
@@ -214,6 +216,12 @@ final class Transports implements LinkDriver {
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.dialUnnamed(address, connected, failure);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override

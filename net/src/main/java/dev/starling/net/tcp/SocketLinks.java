@@ -1,5 +1,6 @@
 package dev.starling.net.tcp;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsConfig;
@@ -7,6 +8,11 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.http.ProxySettings;
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.Transport;
+import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebTls;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -30,6 +36,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -40,10 +47,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The byte links of one peer, on the loops that the peers of its world share. */
-public final class SocketLinks implements LinkDriver, ChannelFutureListener {
+public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
     private final LinkCounts counts = new LinkCounts();
     final UpgradeQueue upgrades;
     final ListeningPorts ports;
@@ -65,17 +73,22 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         upgrades = new UpgradeQueue(loops.options.upgradesMax());
         int most = loops.options.receiveBytesMax();
         pieces = new AdaptiveRecvByteBufAllocator(512, Math.min(2048, most), most);
-        views = new @Nullable DriverLoop[loops.options.loops()];
-        IoLoops.Loop first = loops.home();
+        // The last slot is for the NIO loop of a world that uses epoll.
+        views = new @Nullable DriverLoop[loops.options.loops() + 1];
+        EventLoops.Loop first = loops.home();
         home = view(first);
         turns.set(first.number());
     }
 
-    private synchronized DriverLoop view(IoLoops.Loop loop) {
-        DriverLoop view = views[loop.number()];
+    private DriverLoop view(EventLoops.Loop loop) {
+        return view(loop, loop.number());
+    }
+
+    private synchronized DriverLoop view(EventLoops.Loop loop, int slot) {
+        DriverLoop view = views[slot];
         if (view == null) {
             view = new DriverLoop(loop, loops.clock, this);
-            views[loop.number()] = view;
+            views[slot] = view;
         }
         return view;
     }
@@ -113,6 +126,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     /** Tells of code of ours, or of an application, that threw. */
+    @Override
     public void failed(String text, Throwable cause) {
         loops.failed(text, cause);
     }
@@ -122,7 +136,8 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     /** Whether nothing of the driver's user may run any more. */
-    boolean isSilent() {
+    @Override
+    public boolean isSilent() {
         return silent;
     }
 
@@ -184,7 +199,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
                 .setKeepAlive(true)
                 // By the kernel, or by whoever dials.
                 .setConnectTimeoutMillis(0)
-                .setAllocator(IoLoops.buffers())
+                .setAllocator(EventLoops.buffers())
                 .setRecvByteBufAllocator(pieces);
     }
 
@@ -221,13 +236,30 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         return dial(address, connected, failure, TcpDialing::beginFromAnyPort);
     }
 
+    /** Implements {@link dev.starling.peer.proxy.ProxyDialer} with the given settings. */
+    public Optional<Dialing> dialThroughProxy(
+            ProxySettings proxies,
+            String host,
+            int port,
+            Predicate<IpAddress> allowed,
+            LinkAcceptor connected,
+            Dialing.Failure failure) {
+        return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
+            DriverLoop loop =
+                    closing ? home : transport() == Transport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
+            TcpDialing dialing = new TcpDialing(this, loop, host + ", port " + port, connected, failure);
+            tunnel.open(allowed, dialing);
+            return dialing;
+        });
+    }
+
     private Dialing dial(
             Multiaddr address,
             LinkAcceptor connected,
             Dialing.Failure failure,
             BiConsumer<TcpDialing, LinkAddress> begin) {
         DriverLoop loop = closing ? home : next();
-        TcpDialing dialing = new TcpDialing(this, loop, address, connected, failure);
+        TcpDialing dialing = new TcpDialing(this, loop, address.toString(), connected, failure);
         try {
             LinkAddress to = LinkAddress.of(address);
             if (canBeDialed(to)) {
@@ -303,14 +335,14 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         try {
             socket = loops.transport.server(wanted.family());
         } catch (RuntimeException e) {
-            throw BindFault.of(address, wanted, e);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e), e);
         }
         TcpListening listening = new TcpListening(this, loop, socket, wanted, acceptor);
         track(socket);
         socket.config().setOption(ChannelOption.SO_BACKLOG, options().backlog());
-        socket.config().setAllocator(IoLoops.buffers());
+        socket.config().setAllocator(EventLoops.buffers());
         socket.pipeline().addLast(listening);
-        ChannelFuture registered = loop.io.register(socket).awaitUninterruptibly();
+        ChannelFuture registered = loop.io().register(socket).awaitUninterruptibly();
         registered(socket);
         Throwable problem = registered.cause() == null ? bound(loop, socket, wanted) : registered.cause();
         if (problem != null) {
@@ -320,7 +352,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
             if (closing) {
                 throw closed();
             }
-            throw BindFault.of(address, wanted, problem);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(problem), problem);
         }
         return listening;
     }
@@ -355,7 +387,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
             }
         }
         ServerSocketChannel probe = loops.transport.server(wanted.family());
-        ChannelFuture registered = loop.io.register(probe).awaitUninterruptibly();
+        ChannelFuture registered = loop.io().register(probe).awaitUninterruptibly();
         Throwable problem = registered.cause() == null
                 ? probe.bind(wanted.socket()).awaitUninterruptibly().cause()
                 : registered.cause();
@@ -456,7 +488,8 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         boolean interrupted = false;
         while (true) {
             try {
-                if (done.await(100, TimeUnit.MILLISECONDS) || of.stream().allMatch(loop -> loop.io.isTerminated())) {
+                if (done.await(100, TimeUnit.MILLISECONDS)
+                        || of.stream().allMatch(loop -> loop.io().isTerminated())) {
                     break;
                 }
             } catch (InterruptedException e) {

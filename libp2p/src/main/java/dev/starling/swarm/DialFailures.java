@@ -1,0 +1,68 @@
+package dev.starling.swarm;
+
+import dev.starling.retry.Backoff;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/**
+ * The addresses or peers whose dials have failed, each with the end of its {@link Backoff}. An entry is removed when a dial succeeds,
+ * or when the longest delay has passed since its backoff ended.
+ *
+ * @param <K> keys with value equality
+ */
+final class DialFailures<K> {
+    private record Entry(int failures, long sinceNs, long untilNs) {}
+
+    private final SwarmConfig.BackOff config;
+    private final Backoff backoff;
+    /** The one that failed longest ago stands first. */
+    private final Map<K, Entry> entries = new LinkedHashMap<>();
+
+    DialFailures(SwarmConfig.BackOff config) {
+        backoff = Backoff.exponential(config.firstNs(), config.maxNs());
+        this.config = config;
+    }
+
+    /** Until when the key is left alone; not after {@code nowNs} when it is not. */
+    long untilNs(K key, long nowNs) {
+        Entry entry = entries.get(key);
+        return entry == null ? nowNs : entry.untilNs();
+    }
+
+    /** The same, but no longer than for {@code mostNs} after the last failure. */
+    long untilNs(K key, long nowNs, long mostNs) {
+        Entry entry = entries.get(key);
+        return entry == null ? nowNs : Math.min(entry.untilNs(), entry.sinceNs() + mostNs);
+    }
+
+    void failed(K key, long nowNs, RandomGenerator random) {
+        Entry before = entries.remove(key);
+        int failures = before == null || forgotten(before, nowNs) ? 1 : Math.min(60, before.failures() + 1);
+        long jitteredNs = backoff.jitteredDelayNs(failures, random);
+        entries.put(key, new Entry(failures, nowNs, nowNs + jitteredNs));
+        sweep(nowNs);
+    }
+
+    private boolean forgotten(Entry entry, long nowNs) {
+        return nowNs - entry.untilNs() > config.maxNs();
+    }
+
+    private void sweep(long nowNs) {
+        var eldest = entries.entrySet().iterator();
+        while (eldest.hasNext()) {
+            if (!forgotten(eldest.next().getValue(), nowNs) && entries.size() <= config.entriesMax()) {
+                return;
+            }
+            eldest.remove();
+        }
+    }
+
+    void worked(K key) {
+        entries.remove(key);
+    }
+
+    int size() {
+        return entries.size();
+    }
+}

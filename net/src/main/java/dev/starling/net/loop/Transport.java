@@ -1,0 +1,126 @@
+package dev.starling.net.loop;
+
+import io.netty.channel.Channel;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.spi.SelectorProvider;
+
+/** The socket implementations of Netty that Starling uses. */
+public enum Transport {
+    NIO {
+        @Override
+        public DatagramChannel datagrams(SocketProtocolFamily family) {
+            return new NioDatagramChannel(SelectorProvider.provider(), family);
+        }
+
+        @Override
+        public IoHandlerFactory handlers() {
+            return NioIoHandler.newFactory();
+        }
+
+        @Override
+        public SocketChannel channel(SocketProtocolFamily family) {
+            return new NioSocketChannel(SelectorProvider.provider(), family);
+        }
+
+        @Override
+        public ServerSocketChannel server(SocketProtocolFamily family) {
+            return new NioServerSocketChannel(SelectorProvider.provider(), family);
+        }
+
+        @Override
+        public void share(Channel socket) {
+            socket.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+        }
+    },
+    EPOLL {
+        @Override
+        public DatagramChannel datagrams(SocketProtocolFamily family) {
+            EpollDatagramChannel channel = new EpollDatagramChannel(family);
+            if (family == SocketProtocolFamily.INET6) {
+                channel.config().setOption(IPV6_V6ONLY, 1);
+            }
+            return channel;
+        }
+
+        @Override
+        public IoHandlerFactory handlers() {
+            return EpollIoHandler.newFactory();
+        }
+
+        @Override
+        public SocketChannel channel(SocketProtocolFamily family) {
+            return new EpollSocketChannel(family);
+        }
+
+        // IPv6 only, so that a peer can listen on both families at one port; the JDK cannot say that.
+        @Override
+        public ServerSocketChannel server(SocketProtocolFamily family) {
+            EpollServerSocketChannel channel = new EpollServerSocketChannel(family);
+            if (family == SocketProtocolFamily.INET6) {
+                channel.config().setOption(IPV6_V6ONLY, 1);
+            }
+            return channel;
+        }
+
+        @Override
+        public void share(Channel socket) {
+            socket.config().setOption(SO_REUSEPORT, 1);
+        }
+    };
+
+    /** Whether several sockets of one user may have one port, as on Linux and macOS. */
+    public static final boolean SHARES_PORTS = sharesPorts();
+
+    /** Linux: level IPPROTO_IPV6, option 26. */
+    private static final IntegerUnixChannelOption IPV6_V6ONLY = new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
+
+    /** Linux: level SOL_SOCKET, option 15; Netty knows it by name for sockets that listen only. */
+    private static final IntegerUnixChannelOption SO_REUSEPORT =
+            new IntegerUnixChannelOption("SO_REUSEPORT_OF_ALL", 1, 15);
+
+    public abstract IoHandlerFactory handlers();
+
+    /** A new socket, neither bound nor registered. */
+    public abstract SocketChannel channel(SocketProtocolFamily family);
+
+    public abstract ServerSocketChannel server(SocketProtocolFamily family);
+
+    public abstract DatagramChannel datagrams(SocketProtocolFamily family);
+
+    /** Lets others that say so, too, have the same port. */
+    public abstract void share(Channel socket);
+
+    private static boolean sharesPorts() {
+        try (java.nio.channels.SocketChannel any = java.nio.channels.SocketChannel.open()) {
+            return any.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT);
+        } catch (IOException none) {
+            return false;
+        }
+    }
+
+    /**
+     * Epoll where this Linux has it and the process may load native code ({@code --enable-native-access}); a library
+     * that went ahead without would make the JVM warn on stderr.
+     */
+    public static Transport best(boolean epollWanted) {
+        boolean permitted = epollWanted && Epoll.class.getModule().isNativeAccessEnabled();
+        return permitted && Epoll.isAvailable() ? EPOLL : NIO;
+    }
+}
