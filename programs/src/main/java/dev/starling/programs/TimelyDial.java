@@ -55,6 +55,11 @@ public final class TimelyDial {
         if (settled.compareAndSet(false, true)) {
             return connected.accepted(link);
         }
+        return discard(link);
+    }
+
+    /** Aborts a link that is no longer needed, and returns a handler that ignores it. */
+    public static LinkHandler discard(Link link) {
         link.abort();
         return ByteLink.begin(link, new TooLate());
     }

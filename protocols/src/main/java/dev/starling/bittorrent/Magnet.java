@@ -71,6 +71,18 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         return new Magnet(hash, name, trackers, peers);
     }
 
+    /** Returns the decoded values of a link's parameter that this record does not hold, such as {@code ws} or {@code so}. */
+    public static List<String> parameter(String pasted, String name) {
+        String text = Texts.pasted(pasted);
+        Pattern key = Pattern.compile("(?is)" + Pattern.quote(name) + "(?:\\.[0-9]+)?=.*");
+        return SEPARATOR
+                .splitAsStream(text.substring(text.indexOf('?') + 1))
+                .limit(MANY)
+                .filter(key.asMatchPredicate())
+                .map(part -> decoded(part.substring(part.indexOf('=') + 1)))
+                .toList();
+    }
+
     private static boolean startsWith(String text, String prefix) {
         return text.regionMatches(true, 0, prefix, 0, prefix.length());
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -101,7 +102,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             case DoorCommand.Leave() -> leave();
             case DoorCommand.Answered(long call, Bytes data) -> called(call, talk -> answered(talk, data.toArray()));
             case DoorCommand.Unanswered(long call, String reason) ->
-                called(call, talk -> talk.over(new Step.Refused(reason)));
+                called(call, talk -> step(talk, talk.way.unanswered(Objects.requireNonNull(talk.ask), reason)));
         }
     }
 
@@ -208,7 +209,21 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             env().out(new DatagramOutput.Send<>(
                     0, new Endpoint(config.router(), ask.port()), ask.question().clone()));
             if (ask.port() == GatewayText.SEARCH_PORT && talk.tries > 1) {
-                env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody()));
+                repeatSearch(talk.tries);
+            }
+        }
+    }
+
+    /** Repeats the search by multicast. The third try asks for the other targets by multicast, and later ones by unicast. */
+    private void repeatSearch(int tries) {
+        List<String> targets = GatewayText.TARGETS;
+        env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody(targets.getFirst())));
+        for (String target : targets.subList(1, targets.size())) {
+            if (tries == 3) {
+                env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody(target)));
+            } else if (tries > 3) {
+                Endpoint router = new Endpoint(config.router(), GatewayText.SEARCH_PORT);
+                env().out(new DatagramOutput.Send<>(0, router, GatewayText.search(config.router(), target)));
             }
         }
     }
@@ -219,9 +234,12 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             return;
         }
         if (ask.call() || talk.tries >= (leaving ? LAST_TRIES : config.tries())) {
-            talk.standing = Standing.SILENT;
-            talk.reason = "no answer";
-            talk.over(new Step.Refused("no answer"));
+            Step next = talk.way.unanswered(ask, "no answer");
+            if (next instanceof Step.Refused(String reason)) {
+                talk.standing = Standing.SILENT;
+                talk.reason = reason;
+            }
+            step(talk, next);
         } else {
             say(talk, ask);
         }

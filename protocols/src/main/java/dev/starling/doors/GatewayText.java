@@ -21,6 +21,15 @@ final class GatewayText {
     private static final int SERVICES_MAX = 4;
     private static final String DEVICE = "urn:schemas-upnp-org:device:InternetGatewayDevice:1";
 
+    /** The search targets. Some routers answer only for their own version, for the service, or as a root device. */
+    static final List<String> TARGETS = List.of(
+            DEVICE,
+            "urn:schemas-upnp-org:device:InternetGatewayDevice:2",
+            "urn:schemas-upnp-org:service:WANIPConnection:1",
+            "urn:schemas-upnp-org:service:WANIPConnection:2",
+            "urn:schemas-upnp-org:service:WANPPPConnection:1",
+            "upnp:rootdevice");
+
     /** What an address of the router names. */
     record Place(int port, String path) {}
 
@@ -30,15 +39,15 @@ final class GatewayText {
     private GatewayText() {}
 
     /** Sent to the router alone (§1.3.2), which then answers at once; devices of later versions answer as well. */
-    static byte[] search(IpAddress router) {
+    static byte[] search(IpAddress router, String target) {
         return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + new Endpoint(router, SEARCH_PORT)
-                + "\r\nMAN: \"ssdp:discover\"\r\nST: " + DEVICE + "\r\n\r\n");
+                + "\r\nMAN: \"ssdp:discover\"\r\nST: " + target + "\r\n\r\n");
     }
 
     /** Sent to {@link #EVERYBODY}, who answers within a second. */
-    static byte[] searchEverybody() {
+    static byte[] searchEverybody(String target) {
         return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + EVERYBODY + "\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: "
-                + DEVICE + "\r\n\r\n");
+                + target + "\r\n\r\n");
     }
 
     static byte[] get(IpAddress router, Place place) {

@@ -4,16 +4,22 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.doors.GatewayText.Control;
 import dev.starling.doors.GatewayText.Place;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** UPnP's Internet Gateway Device: a search, a description, then calls. */
 final class UpnpWay implements Way {
+    private static final int INVALID_ARGUMENTS = 402;
+    private static final int ACTION_FAILED = 501;
+    private static final int CONFLICT_WITH_OTHER_MECHANISM = 729;
+    private static final int DEVICES_MAX = 8;
     private static final int CONFLICT = 718;
     private static final int ONLY_PERMANENT = 725;
     private static final int NO_SUCH_MAPPING = 714;
@@ -25,6 +31,12 @@ final class UpnpWay implements Way {
     private final int leaseSeconds;
     private @Nullable Control control;
     private @Nullable IpAddress outer;
+    /** The locations that answered the current search. A router may consist of several devices, of which one maps ports. */
+    private final Set<String> locations = new HashSet<>();
+    /** Why the last of those devices was of no use. */
+    private String rejection = "";
+
+    private Step.@Nullable Ask describing;
     private boolean permanent;
     private boolean forgotten;
 
@@ -41,15 +53,39 @@ final class UpnpWay implements Way {
 
     @Override
     public Step greet() {
-        return new Step.Ask(false, GatewayText.SEARCH_PORT, GatewayText.search(router), (data, nowNs) -> {
+        locations.clear();
+        rejection = "";
+        return search();
+    }
+
+    /** Searches again, because the answers of other devices were dropped while this one was examined. */
+    private Step reject(String reason) {
+        rejection = reason;
+        return locations.size() < DEVICES_MAX ? search() : new Step.Refused(reason);
+    }
+
+    @Override
+    public Step unanswered(Step.Ask ask, String reason) {
+        if (ask.equals(describing)) {
+            return reject(reason);
+        }
+        return new Step.Refused(ask.call() || rejection.isEmpty() ? reason : rejection);
+    }
+
+    private Step search() {
+        byte[] question = GatewayText.search(router, GatewayText.TARGETS.getFirst());
+        return new Step.Ask(false, GatewayText.SEARCH_PORT, question, (data, nowNs) -> {
             Optional<HttpAnswer> answer = HttpAnswer.of(data).filter(found -> found.status() == 200);
             if (answer.isEmpty()) {
                 return null;
             }
             String location = answer.get().headers().getOrDefault("location", "");
+            if (!locations.add(location)) {
+                return null;
+            }
             return GatewayText.place(location, router)
                     .map(this::describe)
-                    .orElseGet(() -> new Step.Refused("its description lies elsewhere: " + shortened(location)));
+                    .orElseGet(() -> reject("its description lies elsewhere: " + shortened(location)));
         });
     }
 
@@ -58,13 +94,14 @@ final class UpnpWay implements Way {
     }
 
     private Step describe(Place place) {
-        return new Step.Ask(true, place.port(), GatewayText.get(router, place), (data, nowNs) -> {
+        describing = new Step.Ask(true, place.port(), GatewayText.get(router, place), (data, nowNs) -> {
             List<Control> all = HttpAnswer.of(data)
                     .filter(answer -> answer.status() == 200)
                     .map(answer -> GatewayText.controls(answer.body(), place, router))
                     .orElseGet(List::of);
-            return all.isEmpty() ? new Step.Refused("its description has no service that maps ports") : choose(all);
+            return all.isEmpty() ? reject("its description has no service that maps ports") : choose(all);
         });
+        return describing;
     }
 
     /** A router for DSL lists a service for each kind of line; the one in use has an outer address. */
@@ -163,11 +200,13 @@ final class UpnpWay implements Way {
                 arguments,
                 fields -> new Step.Granted(new Endpoint(ip, outerPort), leaseSeconds),
                 code -> {
-                    if (code == ONLY_PERMANENT && !permanent) {
+                    // Some routers report a limited lease as 402, and a port that is taken as 501.
+                    if ((code == ONLY_PERMANENT || code == INVALID_ARGUMENTS) && !permanent) {
                         permanent = true;
                         return map(wish, ip, outerPort, tries);
                     }
-                    return code == CONFLICT && tries > 1
+                    boolean taken = code == CONFLICT || code == ACTION_FAILED || code == CONFLICT_WITH_OTHER_MECHANISM;
+                    return taken && tries > 1
                             ? map(wish, ip, outerPort < 65_535 ? outerPort + 1 : LOWEST_PORT, tries - 1)
                             : refused(code);
                 });

@@ -11,6 +11,11 @@ interface Way {
     /** Whether it is still the same; {@link #forgotten} says so afterwards. */
     Step look();
 
+    /** Returns the next step after a request got no answer. */
+    default Step unanswered(Step.Ask ask, String reason) {
+        return new Step.Refused(reason);
+    }
+
     Step open(Wish wish);
 
     Step shut(Wish wish);

@@ -29,8 +29,14 @@ final class XmlFields {
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
         factory.setXMLResolver((publicId, systemId, base, namespace) -> new ByteArrayInputStream(new byte[0]));
+        // XML allows nothing before the declaration, but routers send blank lines there.
+        int start = 0;
+        while (start < document.length && Character.isWhitespace(document[start])) {
+            start++;
+        }
         try {
-            return read(factory.createXMLStreamReader(new ByteArrayInputStream(document)));
+            return read(
+                    factory.createXMLStreamReader(new ByteArrayInputStream(document, start, document.length - start)));
         } catch (XMLStreamException | RuntimeException malformed) {
             // The JDK's reader answers some malformed documents with exceptions of its own.
             return Optional.empty();
@@ -61,6 +67,10 @@ final class XmlFields {
                     } else if (!open.isEmpty()) {
                         open.peek()
                                 .putIfAbsent(in.getLocalName(), text.toString().strip());
+                    }
+                    if (open.isEmpty()) {
+                        // Some routers send a NUL byte or other garbage after the root element.
+                        return Optional.of(all);
                     }
                     text.setLength(0);
                 }

@@ -198,8 +198,8 @@ final class MappingByDatagramsTest {
         open();
         assertThat(home.told(DoorEvent.Failed.class)).hasSize(2);
         assertThat(asked)
-                .as("four tries of three ways, and three searches by multicast")
-                .hasSize(3 * 4 + 3);
+                .as("four tries of three ways, and three searches by multicast, and two for five other targets")
+                .hasSize(3 * 4 + 3 + 2 * 5);
     }
 
     @Test

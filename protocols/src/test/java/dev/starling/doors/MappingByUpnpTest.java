@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,13 +37,21 @@ final class MappingByUpnpTest {
         int port = 5000;
         final List<Integer> taken = new ArrayList<>();
         boolean onlyPermanent;
+        int takenError = 718;
+        int leaseError = 725;
+        String target = "";
+        final List<String> otherDevices = new ArrayList<>();
         final List<String> calls = new ArrayList<>();
 
         @Override
         public List<byte[]> datagram(int port, byte[] data, long nowNs) {
             boolean toAll = new String(data, StandardCharsets.US_ASCII).contains("HOST: 239.255.255.250:1900");
-            return port == 1900 && (toAll || !onlyMulticast)
-                    ? List.of(bytes("HTTP/1.1 200 OK\r\nST: x\r\nLocation: " + location + "\r\nEXT:\r\n\r\n"))
+            return port == 1900
+                            && (toAll || !onlyMulticast)
+                            && new String(data, StandardCharsets.US_ASCII).contains(target)
+                    ? Stream.concat(otherDevices.stream(), Stream.of(location))
+                            .map(at -> bytes("HTTP/1.1 200 OK\r\nST: x\r\nLocation: " + at + "\r\nEXT:\r\n\r\n"))
+                            .toList()
                     : List.of();
         }
 
@@ -55,6 +64,9 @@ final class MappingByUpnpTest {
             if (text.startsWith("GET /rootDesc.xml HTTP/1.1\r\nHOST: 192.168.1.1:" + port + "\r\n")) {
                 return answer("200 OK", description);
             }
+            if (text.startsWith("GET /wps.xml ")) {
+                return answer("200 OK", "<root><device><UDN>x</UDN></device></root>");
+            }
             if (text.startsWith("POST /idle ")) {
                 return soap("200 OK", "<NewExternalIPAddress>0.0.0.0</NewExternalIPAddress>");
             }
@@ -66,8 +78,8 @@ final class MappingByUpnpTest {
                     soap("200 OK", "<NewExternalIPAddress>198.51.100.1</NewExternalIPAddress>");
                 case "AddPortMapping" -> {
                     int error = taken.contains(Integer.parseInt(field(text, "NewExternalPort")))
-                            ? 718
-                            : onlyPermanent && !field(text, "NewLeaseDuration").equals("0") ? 725 : 0;
+                            ? takenError
+                            : onlyPermanent && !field(text, "NewLeaseDuration").equals("0") ? leaseError : 0;
                     yield error == 0
                             ? soap("200 OK", "")
                             : soap("500 Internal Server Error", "<errorCode>" + error + "</errorCode>");
@@ -242,5 +254,39 @@ final class MappingByUpnpTest {
         String description = DESCRIPTION.replace("</root>", "<URLBase>http://" + host + ":6000</URLBase></root>");
         assertThat(GatewayText.controls(bytes(description), new GatewayText.Place(5000, "/"), Home.ROUTER))
                 .containsExactly(new GatewayText.Control(new GatewayText.Place(port, "/ctl"), SERVICE));
+    }
+
+    @Test
+    void error_402_leads_to_a_permanent_lease_and_error_501_to_another_port() {
+        router.onlyPermanent = true;
+        router.leaseError = 402;
+        router.taken.add(4001);
+        router.takenError = 501;
+        open();
+        assertThat(home.events).containsExactly(opened(4002));
+        assertThat(router.calls).endsWith("AddPortMapping 4002 0");
+    }
+
+    @Test
+    void bytes_around_the_description_are_ignored() {
+        router.description = "\r\n" + DESCRIPTION + "\0<garbage";
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @Test
+    void the_search_continues_after_other_devices_of_the_router() {
+        router.otherDevices.addAll(
+                List.of("http://192.168.1.1:5000/wps.xml", "http://192.168.1.1:9/", "http://192.168.1.7/"));
+        open();
+        assertThat(home.events).contains(opened(4001));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WANIPConnection:1", "WANPPPConnection:1", "InternetGatewayDevice:2", "upnp:rootdevice"})
+    void a_router_that_answers_only_one_search_target_is_found(String target) {
+        router.target = target;
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
     }
 }

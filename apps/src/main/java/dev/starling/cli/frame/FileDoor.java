@@ -54,6 +54,9 @@ public interface FileDoor {
      */
     Store.Part there(Path path, Listing listing, int pieces);
 
+    /** Returns the path of each entry of a listing below {@code path}, whether it exists or not. */
+    List<Path> locate(Path path, Listing listing);
+
     /** Where something goes that a stranger has named. */
     Place place(Path folder, String offered);
 

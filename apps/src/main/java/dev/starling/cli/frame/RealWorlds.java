@@ -137,6 +137,11 @@ public final class RealWorlds implements Worlds {
             }
 
             @Override
+            public List<Path> locate(Path path, Listing listing) {
+                return GivenPart.locate(path, listing);
+            }
+
+            @Override
             public Place place(Path folder, String offered) {
                 return new RealPlace(DownloadFolder.of(folder, offered));
             }

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,8 @@ import picocli.CommandLine.Parameters;
             "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\"};"
-                    + " kept counts pieces."
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\",\"sources\"};"
+                    + " kept counts pieces. After 10 s without data: {\"event\":\"stalled\",\"seconds\",\"sources\"}."
         },
         footer = {
             "  starling torrent get debian.iso.torrent",
@@ -46,9 +47,9 @@ import picocli.CommandLine.Parameters;
             "  starling torrent get magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a"
         })
 public final class GetTorrentCommand extends CliCommand {
-    private static final String ELSEWHERE = "; what exists is not replaced: name another place with --output";
+    static final String ELSEWHERE = "; what exists is not replaced: name another place with --output";
 
-    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file or a magnet link.")
+    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file, its URL, or a magnet link.")
     private @Nullable String torrent;
 
     @Option(
@@ -72,29 +73,30 @@ public final class GetTorrentCommand extends CliCommand {
     public int run(Console console) {
         options.check(this);
         if (torrent == null) {
-            throw usage("which torrent? Name its file, or a magnet link");
+            throw usage("which torrent? Name its file, its URL or a magnet link");
         }
         Destination destination = Destination.of(shell(), output, this::usage);
         TorrentFile wanted = TorrentFile.of(torrent, this);
+        FileSelection selection = wanted instanceof TorrentFile.Link link ? link.selection() : FileSelection.ALL;
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             TorrentClient client = session.client();
             AtomicReference<@Nullable Path> there = new AtomicReference<>();
             AtomicReference<Store.@Nullable Part> opened = new AtomicReference<>();
-            Function<Metainfo, Store.Part> opens = known -> {
-                Store.Part part = place(known, destination, there);
+            AtomicLong skippedBytes = new AtomicLong();
+            Torrent fetched = join(session, wanted, known -> {
+                Store.Part part = place(known, selection, destination, there);
                 opened.set(part);
+                skippedBytes.set(selection.unwantedPieces(known).stream()
+                        .mapToLong(known::bytesOf)
+                        .sum());
                 return part;
-            };
-            Torrent fetched = switch (wanted) {
-                case TorrentFile.Whole(Metainfo whole) -> client.add(whole, opens);
-                case TorrentFile.Link link -> client.add(link.magnet(), opens);
-            };
+            });
             fetched.found(options.peers(this), true);
-            try (TransferLine _ = TransferLine.begin(shell(), console.json(), () -> SwarmLine.progress(fetched));
+            try (TransferLine _ = TransferLine.begin(
+                            shell(), console.json(), () -> SwarmLine.progress(fetched, skippedBytes.get()));
                     SwarmNotes _ = SwarmNotes.begin(shell(), console, client, fetched)) {
                 Metainfo known = session.await("the torrent", fetched.described());
-                console.result(() -> SwarmLine.json("torrent", known), () -> SwarmLine.text(known));
-                TorrentListing.of(known).repairs().forEach(console::note);
+                long bytes = describe(known, selection, console);
                 int kept = session.await("what is there", fetched.checked());
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
@@ -106,7 +108,7 @@ public final class GetTorrentCommand extends CliCommand {
                 }
                 String where = session.await("the torrent", fetched.complete());
                 Objects.requireNonNull(opened.get()).reportChanges(console::note);
-                received(fetched, known, kept, where, console);
+                received(client, fetched, bytes, kept, where, console);
             } catch (Stop.Stopped stopped) {
                 if (fetched.progress().have() > 0) {
                     console.note("what has come is kept: the same command goes on");
@@ -123,31 +125,70 @@ public final class GetTorrentCommand extends CliCommand {
         }
     }
 
-    private static void received(Torrent fetched, Metainfo known, int kept, String where, Console console) {
+    private Torrent join(TorrentSession session, TorrentFile wanted, Function<Metainfo, Store.Part> opens) {
+        TorrentClient client = session.client();
+        return switch (wanted) {
+            case TorrentFile.Whole(Metainfo whole) -> client.add(whole, opens);
+            case TorrentFile.Remote remote ->
+                client.add(
+                        session.download(shell(), remote.url(), options.config().privateAddresses()), opens);
+            case TorrentFile.Link link ->
+                client.add(link.magnet(), link.webSeeds(), link.selection()::unwantedPieces, opens);
+        };
+    }
+
+    /** Prints what the torrent is, and returns how many of its bytes are to be saved. */
+    private static long describe(Metainfo known, FileSelection selection, Console console) {
+        console.result(() -> SwarmLine.json("torrent", known), () -> SwarmLine.text(known));
+        TorrentListing files = TorrentListing.of(known);
+        files.repairs().forEach(console::note);
+        Listing selected = selection.filter(known, files.listing());
+        if (selected.entries().size() == files.listing().entries().size()) {
+            return known.bytes();
+        }
+        console.note("so= in the link selects " + selected.files() + " of "
+                + files.listing().files() + " files, " + ByteSize.text((double) selected.bytes()));
+        return selected.bytes();
+    }
+
+    private static void received(
+            TorrentClient client, Torrent fetched, long bytes, int kept, String where, Console console) {
         Torrent.Progress end = fetched.progress();
         console.result(
-                () -> JsonLine.event("received")
-                        .with("path", where)
-                        .with("bytes", known.bytes())
-                        .with("kept", kept)
-                        .with("keptBytes", fetched.keptBytes())
-                        .with("sent", end.state().sent())
-                        .with("wasted", end.state().wasted()),
+                () -> SwarmNotes.withSources(
+                        JsonLine.event("received")
+                                .with("path", where)
+                                .with("bytes", bytes)
+                                .with("kept", kept)
+                                .with("keptBytes", fetched.keptBytes())
+                                .with("sent", end.state().sent())
+                                .with("wasted", end.state().wasted()),
+                        client.sources(fetched)),
                 () -> "saved: " + TerminalText.inline(where));
         if (end.wrong() > 0) {
             console.note(end.wrong() + (end.wrong() == 1 ? " piece" : " pieces") + " came wrong, and fetched again");
         }
     }
 
-    /** @param there told where files are that have the name already */
-    private Store.Part place(Metainfo known, Destination destination, AtomicReference<@Nullable Path> there) {
+    /** @param there is set if the target exists and is only read */
+    private Store.Part place(
+            Metainfo known, FileSelection selection, Destination destination, AtomicReference<@Nullable Path> there) {
         FileDoor door = shell().worlds().files();
         FileDoor.Place to = destination.place(door, TorrentListing.name(known));
         TorrentListing files = TorrentListing.of(known);
-        Listing listing = files.listing();
+        Listing listing = selection.filter(known, files.listing());
+        boolean partial = listing.entries().size() < files.listing().entries().size();
+        if (listing.entries().isEmpty()) {
+            throw new PeerException(
+                    PeerException.Code.NOT_FOUND,
+                    "so= in the link selects no file; the torrent's files have the numbers 0 to "
+                            + (known.files().size() - 1));
+        }
         if (to.exists()) {
-            there.set(to.target());
-            return there(door, to.target(), files.withoutLinks(), known.pieces());
+            if (partial) {
+                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + ELSEWHERE);
+            }
+            return existing(door, known, to.target(), files, there);
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.begun()) {
@@ -156,17 +197,26 @@ public final class GetTorrentCommand extends CliCommand {
                     to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", and "
                             + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
-        return to.store(files.links()).part(listing, known.pieceBytes());
+        Store.Part part = to.store(files.links()).part(listing, known.pieceBytes());
+        return partial ? new SelectedFiles(known, files.listing(), selection, part) : part;
     }
 
-    private static Store.Part there(FileDoor door, Path target, Listing listing, int pieces) {
+    private static Store.Part existing(
+            FileDoor door, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
+        Listing listing = files.withoutLinks();
         if (Files.isDirectory(target) != listing.folder()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file") + ELSEWHERE);
         }
+        BegunFiles begun = new BegunFiles(known, target, files, door.locate(target, files.listing()));
+        if (begun.isUnfinished()) {
+            begun.examine();
+            return begun;
+        }
+        there.set(target);
         try {
-            return door.there(target, listing, pieces);
+            return door.there(target, listing, known.pieces());
         } catch (PeerException other) {
             throw new PeerException(other.code(), other.getMessage() + ELSEWHERE, other);
         }

@@ -29,9 +29,9 @@ final class SwarmLine {
                 .with("infoHash", torrent.infoHash().hex());
     }
 
-    static Progress progress(Torrent torrent) {
+    static Progress progress(Torrent torrent, long skippedBytes) {
         Torrent.Progress now = torrent.progress();
-        long total = torrent.torrent().map(Metainfo::bytes).orElse(0L);
+        long total = torrent.torrent().map(Metainfo::bytes).orElse(0L) - skippedBytes;
         int peers = now.state().peers();
         String way = peers == 0
                 ? "looking for peers"

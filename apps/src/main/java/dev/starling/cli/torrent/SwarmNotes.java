@@ -1,21 +1,26 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Endpoint;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentSource;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 
-/** Says why nothing comes, while somebody waits for it: who gave wrong pieces, and that nobody is found, with what trackers say. */
+/** Reports banned peers and failed sources during a download, and the answers of all sources when it stalls. */
 final class SwarmNotes implements AutoCloseable {
-    private static final long EVERY_MS = 500;
-    /** Trackers and the distributed table take seconds to answer. */
-    private static final int ALONE_MAX = 20;
+    private static final long TICK_MS = 500;
+    /** Ten seconds, because trackers and the DHT take seconds to answer. */
+    private static final int STALL_TICKS = 20;
+    /** A stall is reported again at most once a minute, and only if an answer has changed. */
+    private static final int REPEAT_TICKS = 120;
+    /** Public torrents list dozens of dead trackers, which matter only if the download stalls. */
+    private static final int FAILURE_NOTES_MAX = 10;
 
     private final Shell shell;
     private final Console console;
@@ -23,7 +28,10 @@ final class SwarmNotes implements AutoCloseable {
     private final Torrent torrent;
     private final Thread watching;
     private final Set<Endpoint> banned = new HashSet<>();
-    private int alone;
+    private final Set<TorrentSource> failures = new HashSet<>();
+    private List<TorrentSource> lastStall = List.of();
+    private long lastProgress;
+    private int idleTicks;
 
     private SwarmNotes(Shell shell, Console console, TorrentClient client, Torrent torrent) {
         this.shell = shell;
@@ -37,35 +45,67 @@ final class SwarmNotes implements AutoCloseable {
         return new SwarmNotes(shell, console, client, torrent);
     }
 
+    /** Adds the field {@code sources} to an event. */
+    static JsonLine withSources(JsonLine event, List<TorrentSource> sources) {
+        return event.with(
+                "sources",
+                sources,
+                (line, source) -> line.with("kind", source.kind())
+                        .with("url", source.url())
+                        .with("status", source.status())
+                        .with("failed", source.failed()));
+    }
+
     private void watch() {
         try {
             while (true) {
-                Thread.sleep(EVERY_MS);
-                look(torrent.progress());
+                Thread.sleep(TICK_MS);
+                reportFailures();
+                reportStall(torrent.progress());
             }
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void nameBanned(Torrent.Progress now) {
-        for (Endpoint one : now.banned()) {
+    private void reportFailures() {
+        for (Endpoint one : torrent.progress().banned()) {
             if (banned.add(one)) {
                 say(one + " gave wrong pieces, and is not talked to any more");
             }
         }
-    }
-
-    private void look(Torrent.Progress now) {
-        nameBanned(now);
-        alone = now.state().peers() > 0 ? 0 : alone + 1;
-        if (alone == ALONE_MAX) {
-            say("nobody who has it is found so far; looking further, until Ctrl-C");
-            for (Map.Entry<String, String> problem : client.trackerProblems().entrySet()) {
-                say("tracker " + TerminalText.inline(problem.getKey()) + ": "
-                        + TerminalText.inline(problem.getValue()));
+        for (TorrentSource source : client.sources(torrent)) {
+            if (source.failed() && failures.size() < FAILURE_NOTES_MAX && failures.add(source)) {
+                say(text(source));
             }
         }
+    }
+
+    private void reportStall(Torrent.Progress now) {
+        long progress = now.state().received() + now.looked();
+        idleTicks = progress == lastProgress ? idleTicks + 1 : 0;
+        lastProgress = progress;
+        if (idleTicks % REPEAT_TICKS != STALL_TICKS) {
+            return;
+        }
+        List<TorrentSource> sources = client.sources(torrent);
+        if (sources.equals(lastStall)) {
+            return;
+        }
+        lastStall = sources;
+        long seconds = idleTicks * TICK_MS / 1000;
+        say((now.state().peers() == 0
+                        ? "nobody who has it is found so far"
+                        : "no data has arrived for " + seconds + " s")
+                + "; looking further, until Ctrl-C");
+        sources.forEach(source -> say(text(source)));
+        if (console.json()) {
+            console.result(() -> withSources(JsonLine.event("stalled").with("seconds", seconds), sources), () -> "");
+        }
+    }
+
+    private static String text(TorrentSource source) {
+        return source.kind() + (source.url().isEmpty() ? "" : " " + source.url()) + ": " + source.status();
     }
 
     private void say(String sentence) {
@@ -80,7 +120,7 @@ final class SwarmNotes implements AutoCloseable {
         watching.interrupt();
         try {
             watching.join();
-            nameBanned(torrent.progress());
+            reportFailures();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

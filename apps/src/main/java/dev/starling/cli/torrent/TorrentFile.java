@@ -4,17 +4,20 @@ import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a user names: a torrent file, or a magnet link. */
+/** What a user names: a torrent file, its URL, or a magnet link. */
 sealed interface TorrentFile {
     /** Torrents of a million pieces have twenty of them. */
     int BYTES_MAX = 100 << 20;
@@ -24,21 +27,28 @@ sealed interface TorrentFile {
 
     record Whole(Metainfo torrent) implements TorrentFile {}
 
-    record Link(Magnet magnet) implements TorrentFile {}
+    record Link(Magnet magnet, List<String> webSeeds, FileSelection selection) implements TorrentFile {}
+
+    record Remote(URI url) implements TorrentFile {}
 
     static TorrentFile of(String given, CliCommand command) {
         String pasted = Texts.pasted(given);
         Matcher hash = HASH.matcher(pasted);
         boolean onlyHash = hash.matches() && !new File(given).exists();
-        if (onlyHash || isLink(given)) {
-            try {
-                return new Link(Magnet.parse(onlyHash ? "magnet:?xt=urn:btih:" + hash.group(1) : given));
-            } catch (IllegalArgumentException e) {
-                throw command.usage(String.valueOf(e.getMessage()));
+        try {
+            if (onlyHash || isLink(given)) {
+                String link = onlyHash ? "magnet:?xt=urn:btih:" + hash.group(1) : given;
+                return new Link(
+                        Magnet.parse(link),
+                        Magnet.parameter(link, "ws"),
+                        FileSelection.parse(Magnet.parameter(link, "so")));
             }
-        }
-        if (pasted.matches("(?i)https?://.*")) {
-            throw command.usage("a torrent file on this machine, or a magnet link; fetch " + pasted + " first");
+            if (pasted.matches("(?is)https?://.*")) {
+                // A space in a bare URL is part of its path.
+                return new Remote(UrlText.toUri(given.strip().matches("(?i)https?://.*") ? given : pasted));
+            }
+        } catch (IllegalArgumentException e) {
+            throw command.usage(String.valueOf(e.getMessage()));
         }
         return new Whole(read(Path.of(given)));
     }

@@ -47,13 +47,15 @@ record TorrentListing(Listing listing, Map<String, String> links, List<String> r
         return torrent.name().replace('/', '_');
     }
 
+    boolean isLink(Listing.Entry entry) {
+        return !entry.folder() && entry.bytes() == 0 && links.containsKey(entry.path());
+    }
+
     /** Returns the entries that must exist for seeding. */
     Listing withoutLinks() {
         return new Listing(
                 listing.name(),
                 listing.folder(),
-                listing.entries().stream()
-                        .filter(entry -> entry.folder() || entry.bytes() > 0 || !links.containsKey(entry.path()))
-                        .toList());
+                listing.entries().stream().filter(entry -> !isLink(entry)).toList());
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.torrent;
 
+import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -12,7 +13,11 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.http.UrlText;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.WebQuestion;
 import dev.starling.programs.bittorrent.TorrentClient;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -79,6 +84,33 @@ final class TorrentSession implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /**
+     * Downloads a torrent file. The user chose the URL, so it may be private. A public server may redirect to a private address only if
+     * {@code allowPrivate} is set.
+     */
+    Metainfo download(Shell shell, URI url, boolean allowPrivate) {
+        String name = UrlText.redact(url.toString());
+        try (LinkDriver links = world.links()) {
+            return Metainfo.read(await(name, () -> {
+                String host = String.valueOf(url.getAuthority()).replaceAll("^.*@|:[0-9]*$|[\\[\\]]", "");
+                boolean publicOnly = !allowPrivate
+                        && shell.worlds()
+                                .lookUp(host)
+                                .filter(TorrentSession::isPublic)
+                                .isPresent();
+                return links.fetch(new WebQuestion(
+                        url, ip -> !publicOnly || isPublic(ip), TorrentFile.BYTES_MAX, Optional.empty()));
+            }));
+        } catch (PeerException | IllegalArgumentException | ArithmeticException e) {
+            throw new CommandFailed(name + ": " + e.getMessage());
+        }
+    }
+
+    private static boolean isPublic(IpAddress address) {
+        IpAddress ip = address.leadsTo();
+        return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
     }
 
     TorrentClient client() {

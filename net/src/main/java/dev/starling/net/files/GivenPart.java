@@ -70,10 +70,12 @@ public final class GivenPart implements Store.Part {
     }
 
     /**
-     * The files may have been downloaded onto another file system, and the folder may be read-only. So this takes the first layout whose files
+     * Returns the path of each entry of a listing, whether it exists or not.
+     *
+     * <p>The files may have been downloaded onto another file system, and the folder may be read-only. So this takes the first layout whose files
      * exist. If there is none, it takes the one closest to the listing, for the error message.
      */
-    private static List<Path> locate(Path root, Listing listing) {
+    public static List<Path> locate(Path root, Listing listing) {
         Map<String, Path> undecodable = Map.of();
         if (listing.folder() && listing.entries().stream().anyMatch(FolderContents::isRenamed)) {
             try (FolderContents there = FolderContents.readable(root)) {

@@ -115,7 +115,8 @@ public record HttpUrl(String scheme, String credentials, String host, int port, 
             absolute = origin() + base + reference;
         }
         boolean hasDotSegments = absolute.contains("/./") || absolute.contains("/../");
-        HttpUrl next = parse(hasDotSegments ? UrlText.toUri(absolute).normalize().toString() : absolute);
+        HttpUrl next =
+                parse(hasDotSegments ? UrlText.toUri(absolute).normalize().toString() : absolute);
         return next.credentials.isEmpty() && next.origin().equals(origin())
                 ? new HttpUrl(scheme, credentials, host, port, next.target)
                 : next;

@@ -199,7 +199,8 @@ public record TcpConnector(
         try {
             attempt.configureBlocking(false);
             if (local.isPresent()) {
-                attempt.bind(new InetSocketAddress(InetAddress.getByAddress(local.get().toArray()), 0));
+                attempt.bind(new InetSocketAddress(
+                        InetAddress.getByAddress(local.get().toArray()), 0));
             }
             return attempt.connect(to);
         } catch (UnsupportedAddressTypeException e) {

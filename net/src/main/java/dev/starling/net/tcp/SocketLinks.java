@@ -7,6 +7,8 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.http.HttpFetcher;
+import dev.starling.net.http.ProxySettings;
 import dev.starling.net.tls.WebTls;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -56,6 +58,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     /** Every socket of this driver, from its making to its closing. */
     private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
 
+    private @Nullable HttpFetcher http;
     private volatile boolean closing;
     private volatile boolean silent;
 
@@ -379,7 +382,24 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
 
     @Override
     public byte[] fetch(WebQuestion question) {
-        return WebPage.fetch(question);
+        return http().fetch(question);
+    }
+
+    /** The client is created on first use, so that other commands do not load the HTTP codec. */
+    private synchronized HttpFetcher http() {
+        if (closing) {
+            throw closed();
+        }
+        if (http == null) {
+            http = new HttpFetcher(new ProxySettings(System.getenv()));
+        }
+        return http;
+    }
+
+    private synchronized void closeHttp() {
+        if (http != null) {
+            http.close();
+        }
     }
 
     @Override
@@ -396,6 +416,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
         List<DriverLoop> all = all();
         all.forEach(SocketLinks::refuseOn);
         closing = true;
+        closeHttp();
         for (Channel socket : sockets) {
             end(socket);
         }

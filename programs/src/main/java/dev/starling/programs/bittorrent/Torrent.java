@@ -88,10 +88,13 @@ public final class Torrent implements AutoCloseable {
     private volatile @Nullable TorrentDisk disk;
     private volatile @Nullable Metainfo torrent;
     private volatile TorrentEvent.State state = NOTHING;
+    private volatile boolean finished;
     private volatile boolean closed;
     private final BitSet have = new BitSet();
     private final AtomicLong haveBytes = new AtomicLong();
     private final AtomicInteger looked = new AtomicInteger();
+    private final AtomicInteger dialCount = new AtomicInteger();
+    private final AtomicInteger unreachable = new AtomicInteger();
     private final AtomicInteger wrong = new AtomicInteger();
     private final List<Endpoint> banned = new CopyOnWriteArrayList<>();
 
@@ -110,6 +113,7 @@ public final class Torrent implements AutoCloseable {
      * Takes part from now on.
      *
      * @param opens makes room for the files, on a handler's thread
+     * @param unwanted returns the pieces that are not downloaded
      * @param completed told once when all is there
      */
     Torrent(
@@ -119,6 +123,7 @@ public final class Torrent implements AutoCloseable {
             Bytes peerId,
             RandomGenerator random,
             Function<Metainfo, Store.Part> opens,
+            Function<Metainfo, BitSet> unwanted,
             Dials dials,
             Consumer<Torrent> completed) {
         this.world = world;
@@ -131,8 +136,12 @@ public final class Torrent implements AutoCloseable {
         over = world.pending();
         announced = world.pending();
         run = new MachineRun<>(
-                world, new TorrentMachine(config, infoHash, peerId), new TorrentInput.Tick(), random, this::perform);
-        webSeeds = new WebSeeds(world, this::fetch, run::giveSurely);
+                world,
+                new TorrentMachine(config, infoHash, peerId, unwanted),
+                new TorrentInput.Tick(),
+                random,
+                this::perform);
+        webSeeds = new WebSeeds(world, this::fetch, run::giveSurely, nextNumber::getAndIncrement);
         run.start("a swarm");
     }
 
@@ -185,8 +194,22 @@ public final class Torrent implements AutoCloseable {
         checked.complete(there.cardinality());
         run.giveSurely(new TorrentInput.Opened(known, there));
         if (!wholeBefore) {
-            webSeeds.begin(known, nextNumber::getAndIncrement);
+            webSeeds.begin(known);
         }
+    }
+
+    /** Adds web seeds that the metadata does not name; call it before any peer is known. */
+    void addWebSeeds(List<String> urls) {
+        webSeeds.add(urls);
+    }
+
+    /** Returns the state of the web seeds and a summary of the peers. */
+    List<TorrentSource> sources() {
+        List<TorrentSource> all = new ArrayList<>(webSeeds.sources());
+        String status = links.size() + " connected; " + dialCount.get() + " dialed, of which " + unreachable.get()
+                + " could not be reached";
+        all.add(new TorrentSource("peers", "", status, false));
+        return all;
     }
 
     /** Returns how many bytes of valid pieces were already there at the start; 0 until {@link #checked} completes. */
@@ -212,6 +235,7 @@ public final class Torrent implements AutoCloseable {
     }
 
     void notReached(Endpoint at) {
+        unreachable.incrementAndGet();
         run.giveSurely(new TorrentInput.NotReached(at));
     }
 
@@ -307,9 +331,12 @@ public final class Torrent implements AutoCloseable {
                     files.check(out.piece());
                 }
             }
-            case TorrentOutput.Dial out -> dials.dial(this, out.at());
+            case TorrentOutput.Dial out -> {
+                dialCount.incrementAndGet();
+                dials.dial(this, out.at());
+            }
             case TorrentOutput.Drop out -> {
-                webSeeds.drop(out.peer());
+                webSeeds.dropped(out.peer(), out.reason(), !finished);
                 servings.remove(out.peer());
                 PeerLink gone = links.remove(out.peer());
                 if (gone != null) {
@@ -333,17 +360,22 @@ public final class Torrent implements AutoCloseable {
                 haveBytes.addAndGet(known == null ? 0 : known.bytesOf(e.piece()));
             }
             case TorrentEvent.Complete e -> {
+                finished = true;
                 TorrentDisk files = disk;
                 if (files != null) {
                     // Trackers count who has fetched it (BEP 3). First, since who waits for the end may close at once.
-                    if (!wholeBefore) {
+                    if (!wholeBefore && progress().have() == progress().pieces()) {
                         completed.accept(this);
                     }
                     files.finish(complete::complete);
                 }
             }
             case TorrentEvent.Wrong e -> wrong.incrementAndGet();
-            case TorrentEvent.Banned e -> banned.add(e.peer());
+            case TorrentEvent.Banned e -> {
+                if (!e.peer().equals(WebSeeds.NOWHERE)) {
+                    banned.add(e.peer());
+                }
+            }
             case TorrentEvent.DhtNode e -> dials.node(e.at());
             case TorrentEvent.State e -> state = e;
         }

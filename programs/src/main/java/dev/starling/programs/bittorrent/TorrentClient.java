@@ -11,13 +11,15 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.programs.TimelyDial;
 import dev.starling.transfer.Store;
-import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +104,7 @@ public final class TorrentClient implements AutoCloseable {
      * @param opens makes room for the files, or finds those that are there; on a handler's thread
      */
     public Torrent add(Metainfo torrent, Function<Metainfo, Store.Part> opens) {
-        Torrent made = add(torrent.infoHash(), opens, torrent.trackers());
+        Torrent made = add(torrent.infoHash(), opens, _ -> new BitSet(), torrent.trackers());
         // Only then is it known whether we want something or have everything, which is what trackers ask.
         made.checked().onValue(_ -> trackers.begin(made));
         made.describe(torrent);
@@ -111,10 +113,26 @@ public final class TorrentClient implements AutoCloseable {
 
     /** The same with what only peers know in full. */
     public Torrent add(Magnet magnet, Function<Metainfo, Store.Part> opens) {
+        return add(magnet, List.of(), _ -> new BitSet(), opens);
+    }
+
+    /**
+     * Joins the swarm of a magnet link with the link's further parameters ({@link Magnet#parameter}).
+     *
+     * @param webSeeds the URLs of servers that have the files ({@code ws})
+     * @param unwanted returns the pieces that are not downloaded ({@code so}); it must not block
+     */
+    public Torrent add(
+            Magnet magnet,
+            List<String> webSeeds,
+            Function<Metainfo, BitSet> unwanted,
+            Function<Metainfo, Store.Part> opens) {
         Torrent made = add(
                 magnet.infoHash(),
                 opens,
+                unwanted,
                 magnet.trackers().stream().map(List::of).toList());
+        made.addWebSeeds(webSeeds);
         trackers.begin(made);
         // Whoever wrote the link has named them, not the user.
         made.found(magnet.peers(), false);
@@ -124,8 +142,13 @@ public final class TorrentClient implements AutoCloseable {
         return made;
     }
 
-    private Torrent add(Bytes infoHash, Function<Metainfo, Store.Part> opens, List<List<String>> named) {
-        Torrent made = new Torrent(world, config, infoHash, peerId, random.split(), opens, dials, trackers::completed);
+    private Torrent add(
+            Bytes infoHash,
+            Function<Metainfo, Store.Part> opens,
+            Function<Metainfo, BitSet> unwanted,
+            List<List<String>> named) {
+        Torrent made = new Torrent(
+                world, config, infoHash, peerId, random.split(), opens, unwanted, dials, trackers::completed);
         Torrent before = torrents.putIfAbsent(infoHash, made);
         if (before != null) {
             made.close();
@@ -150,6 +173,16 @@ public final class TorrentClient implements AutoCloseable {
         return trackers.problems();
     }
 
+    /** Returns what each source of a torrent last answered: trackers, the DHT, web seeds and peers. It does not block. */
+    public List<TorrentSource> sources(Torrent torrent) {
+        List<TorrentSource> all = new ArrayList<>(trackers.sources(torrent));
+        boolean used = config.dht() && !torrent.torrent().map(Metainfo::secret).orElse(false);
+        all.add(new TorrentSource(
+                "DHT", "", used ? dhtNodes() + " nodes answered the last search" : "not used", false));
+        all.addAll(torrent.sources());
+        return all;
+    }
+
     private WireHandshake handshake(Bytes infoHash) {
         return new WireHandshake(infoHash, peerId, true, true, config.dht());
     }
@@ -167,7 +200,7 @@ public final class TorrentClient implements AutoCloseable {
 
         @Override
         public byte[] fetch(String address, long begin, int bytes) {
-            return links.fetch(trackers.question(URI.create(address), bytes).part(begin, bytes));
+            return links.fetch(trackers.question(UrlText.toUri(address), bytes).part(begin, bytes));
         }
     };
 
@@ -205,7 +238,12 @@ public final class TorrentClient implements AutoCloseable {
             torrent.notReached(at);
             return;
         }
-        dial(torrent, at, infoHash, Way.PLAIN);
+        new DialRace(
+                        port,
+                        at,
+                        link -> dialed(link, torrent, at, infoHash, Way.BY_DATAGRAMS),
+                        () -> torrent.notReached(at))
+                .start(links, from, link -> dialed(link, torrent, at, infoHash, Way.PLAIN));
     }
 
     /** How somebody is talked to: one after the other, as long as he does not answer. */

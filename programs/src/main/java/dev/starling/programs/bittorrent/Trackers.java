@@ -3,17 +3,13 @@ package dev.starling.programs.bittorrent;
 import dev.starling.bittorrent.tracker.Announce;
 import dev.starling.bittorrent.tracker.Announcer;
 import dev.starling.bittorrent.tracker.HttpTracker;
-import dev.starling.bittorrent.tracker.UdpTrackerMachine;
 import dev.starling.core.Bytes;
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.link.DatagramDriver;
-import dev.starling.peer.link.DatagramJob;
-import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.http.HttpStatusException;
+import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.programs.MachineRun;
@@ -22,54 +18,51 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Asks trackers for the peers of torrents, by HTTP and by datagrams. */
 final class Trackers implements AutoCloseable {
     private static final int WANTED = 100;
     private static final int ANSWER_BYTES_MAX = 1 << 20;
-    private static final int DATAGRAM_BYTES_MAX = 8 << 10;
     private static final Duration FAREWELL = Duration.ofSeconds(2);
-    private static final Duration LOOKED_UP = Duration.ofSeconds(10);
+    private static final Duration UDP_TIMEOUT = Duration.ofMinutes(2);
 
     private final World world;
     private final LinkDriver links;
     private final IpAddress from;
-    private final boolean privateAddresses;
-    private final DatagramDriver datagrams;
-    private final DatagramRun<UdpTrackerMachine.Question> udp;
-    private final AtomicLong tokens = new AtomicLong();
-    private final Map<Long, Pending<Announce.Answer>> questions = new ConcurrentHashMap<>();
+    private final int key;
+    /** One instance, because the HTTP client reuses a connection only under the same filter. */
+    private final Predicate<IpAddress> allowed;
+
+    private final UdpTrackers udp;
     private final Map<Torrent, Followed> followed = new ConcurrentHashMap<>();
-    private final Map<String, String> problems = new ConcurrentHashMap<>();
     /** Announcements under way that say "completed" or "stopped": nobody would repeat them. */
     private final Set<Pending<Boolean>> lastWords = new CopyOnWriteArraySet<>();
 
+    /** Both maps are keyed by the tracker's URL. */
     private record Followed(
-            Torrent torrent, Bytes infoHash, Bytes peerId, int port, MachineRun<Announcer.Input, Announcer.Ask> run) {}
+            Bytes infoHash,
+            Bytes peerId,
+            int port,
+            MachineRun<Announcer.Input, Announcer.Ask> run,
+            Map<String, TorrentSource> statuses,
+            Map<String, Bytes> trackerIds) {}
 
     /** @param from where we are reached: trackers take the address that asks them for ours */
     Trackers(World world, LinkDriver links, IpAddress from, int key, boolean privateAddresses) {
         this.world = world;
         this.links = links;
         this.from = from;
-        this.privateAddresses = privateAddresses;
-        datagrams = world.datagrams();
-        udp = datagrams.open(new DatagramJob<>(
-                "trackers",
-                new UdpTrackerMachine(key),
-                List.of(new Endpoint(from, 0)),
-                DATAGRAM_BYTES_MAX,
-                this::told,
-                broken -> {}));
-        udp.begin();
+        this.key = key;
+        allowed = ip -> privateAddresses || isPublic(ip);
+        udp = new UdpTrackers(world, links, from, key, allowed);
     }
 
     /** Takes note of who is to be told of a torrent. */
@@ -85,7 +78,9 @@ final class Trackers implements AutoCloseable {
                 new Announcer.Input.Tick(),
                 new SplittableRandom(peerId.hashCode() + (long) infoHash.hashCode()),
                 ask -> send(torrent, ask));
-        followed.put(torrent, new Followed(torrent, infoHash, peerId, port, run));
+        followed.put(
+                torrent,
+                new Followed(infoHash, peerId, port, run, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>()));
         run.start("trackers");
     }
 
@@ -105,7 +100,22 @@ final class Trackers implements AutoCloseable {
     }
 
     Map<String, String> problems() {
-        return new TreeMap<>(problems);
+        Map<String, String> problems = new TreeMap<>();
+        followed.values().stream()
+                .flatMap(one -> one.statuses().values().stream())
+                .filter(TorrentSource::failed)
+                .forEach(source -> problems.put(source.url(), source.status()));
+        return problems;
+    }
+
+    /** Returns the latest answer of each tracker that was asked about a torrent. */
+    List<TorrentSource> sources(Torrent torrent) {
+        Followed one = followed.get(torrent);
+        return one == null ? List.of() : List.copyOf(one.statuses().values());
+    }
+
+    private static TorrentSource source(String tracker, String status, boolean failed) {
+        return new TorrentSource("tracker", UrlText.redact(tracker), status, failed);
     }
 
     private void send(Torrent torrent, Announcer.Ask ask) {
@@ -139,100 +149,60 @@ final class Trackers implements AutoCloseable {
                 bytes - progress.haveBytes(),
                 ask.event(),
                 ask.event() == Announce.Event.STOPPED ? 0 : WANTED);
+        one.statuses().putIfAbsent(ask.tracker(), source(ask.tracker(), "no answer yet", false));
         try {
-            Announce.Answer answer = ask(ask.tracker(), announce);
-            problems.remove(ask.tracker());
+            Announce.Answer answer = ask(one, ask.tracker(), announce);
+            int peers = answer.peers().size();
+            one.statuses()
+                    .put(
+                            ask.tracker(),
+                            source(ask.tracker(), "it named " + peers + (peers == 1 ? " peer" : " peers"), false));
             torrent.found(answer.peers(), false);
             one.run().give(new Announcer.Input.Answered(ask.tracker(), answer.againSeconds()));
         } catch (PeerException | IllegalArgumentException e) {
-            problems.put(ask.tracker(), String.valueOf(e.getMessage()));
+            one.statuses().put(ask.tracker(), source(ask.tracker(), String.valueOf(e.getMessage()), true));
             one.run().give(new Announcer.Input.Failed(ask.tracker()));
         }
         torrent.announced();
     }
 
-    private Announce.Answer ask(String tracker, Announce announce) {
-        URI address = URI.create(tracker);
-        String scheme = String.valueOf(address.getScheme()).toLowerCase(Locale.ROOT);
+    private Announce.Answer ask(Followed one, String tracker, Announce announce) {
+        URI address = UrlText.toUri(tracker);
+        String scheme = address.getScheme().toLowerCase(Locale.ROOT);
         return switch (scheme) {
-            case "http", "https" ->
-                HttpTracker.answer(
-                        links.fetch(question(URI.create(HttpTracker.question(tracker, announce)), ANSWER_BYTES_MAX)));
-            case "udp" -> byDatagram(address, announce);
-            default -> throw new IllegalArgumentException("a tracker of a kind that is not known: " + tracker);
+            case "http", "https" -> byHttp(one, address.toString(), announce);
+            case "udp" ->
+                udp.announce(address, announce, announce.event() == Announce.Event.STOPPED ? FAREWELL : UDP_TIMEOUT);
+            default -> throw new IllegalArgumentException("only http://, https:// and udp:// trackers are supported");
         };
+    }
+
+    private Announce.Answer byHttp(Followed one, String tracker, Announce announce) {
+        String url =
+                HttpTracker.question(tracker, announce, key, one.trackerIds().getOrDefault(tracker, Bytes.EMPTY));
+        byte[] body;
+        try {
+            body = links.fetch(question(URI.create(url), ANSWER_BYTES_MAX));
+        } catch (PeerException e) {
+            Optional<String> reason = e.getCause() instanceof HttpStatusException status
+                    ? HttpTracker.failureReason(status.body())
+                    : Optional.empty();
+            throw reason.isPresent() ? new PeerException(e.code(), e.getMessage() + ": " + reason.get(), e) : e;
+        }
+        Announce.Answer answer = HttpTracker.answer(body);
+        HttpTracker.trackerId(body).ifPresent(id -> one.trackerIds().put(tracker, id));
+        return answer;
     }
 
     /** For an address that stands in a torrent. */
     WebQuestion question(URI address, int bytesMax) {
-        return new WebQuestion(
-                address, this::mayBeAsked, bytesMax, from.isAny() ? Optional.empty() : Optional.of(from));
+        return new WebQuestion(address, allowed, bytesMax, from.isAny() ? Optional.empty() : Optional.of(from));
     }
 
-    /** Who writes a torrent must not make us talk to machines of the user's own network. */
-    private boolean mayBeAsked(IpAddress named) {
+    /** The author of a torrent must not be able to make us contact machines in the user's own network. */
+    private static boolean isPublic(IpAddress named) {
         IpAddress ip = named.leadsTo();
-        return privateAddresses || !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
-    }
-
-    private Announce.Answer byDatagram(URI tracker, Announce announce) {
-        Endpoint at = endpoint(tracker);
-        if (!mayBeAsked(at.ip())) {
-            throw new IllegalArgumentException(at.ip() + " is a private address, which is asked with --private only");
-        }
-        long token = tokens.incrementAndGet();
-        Pending<Announce.Answer> answer = world.pending();
-        questions.put(token, answer);
-        try {
-            String path = Objects.requireNonNullElse(tracker.getRawPath(), "")
-                    + (tracker.getRawQuery() == null ? "" : "?" + tracker.getRawQuery());
-            udp.command(new UdpTrackerMachine.Question(token, at, announce, path));
-            return answer.await(announce.event() == Announce.Event.STOPPED ? FAREWELL : Duration.ofMinutes(2))
-                    .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no answer"));
-        } finally {
-            questions.remove(token);
-        }
-    }
-
-    private Endpoint endpoint(URI tracker) {
-        String host = tracker.getHost();
-        if (host == null || tracker.getPort() < 1) {
-            throw new IllegalArgumentException("no address of a tracker: " + tracker);
-        }
-        String plain = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        if (plain.matches("[0-9.]+|.*:.*")) {
-            return new Endpoint(IpAddress.parse(plain), tracker.getPort());
-        }
-        Pending<Endpoint> found = world.pending();
-        links.resolve(
-                Multiaddr.parse("/dns4/" + plain + "/udp/" + tracker.getPort()),
-                done -> done.addresses().stream()
-                        .flatMap(one -> one.endpoint().stream())
-                        .findFirst()
-                        .ifPresentOrElse(
-                                found::complete,
-                                () -> found.fail(new PeerException(
-                                        PeerException.Code.NOT_FOUND,
-                                        "there is no " + plain + " " + done.problems()))));
-        return found.await(LOOKED_UP)
-                .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, plain + " is not found"));
-    }
-
-    private void told(UdpTrackerMachine.Told told) {
-        switch (told) {
-            case UdpTrackerMachine.Told.Answered(long token, Announce.Answer answer) -> {
-                Pending<Announce.Answer> waiting = questions.get(token);
-                if (waiting != null) {
-                    waiting.complete(answer);
-                }
-            }
-            case UdpTrackerMachine.Told.Failed(long token, String reason) -> {
-                Pending<Announce.Answer> waiting = questions.get(token);
-                if (waiting != null) {
-                    waiting.fail(new PeerException(PeerException.Code.UNREACHABLE, reason));
-                }
-            }
-        }
+        return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
     }
 
     private void awaitLastWords(Duration until) {
@@ -253,6 +223,6 @@ final class Trackers implements AutoCloseable {
         followed.values().forEach(one -> one.run().give(new Announcer.Input.Stop()));
         awaitLastWords(began.plus(FAREWELL));
         followed.values().forEach(one -> one.run().close());
-        datagrams.close();
+        udp.close();
     }
 }

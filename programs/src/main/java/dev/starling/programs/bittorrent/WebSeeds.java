@@ -8,53 +8,100 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.http.UrlText;
 import dev.starling.programs.MachineRun;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** The web servers that a torrent names, as peers of its swarm. */
+/** Runs the web seeds of a torrent as peers of its swarm, a few at a time. One that fails makes room for the next on the list. */
 final class WebSeeds implements AutoCloseable {
-    private static final int SERVERS_MAX = 5;
-    /** They have no address as peers have one. */
-    private static final Endpoint NOWHERE = new Endpoint(IpAddress.ANY, 0);
+    /** The endpoint by which the swarm recognizes a web seed. */
+    static final Endpoint NOWHERE = new Endpoint(IpAddress.ANY, 0);
 
-    /** Gets a part of a file from the web; waits for it. */
+    private static final int ACTIVE_MAX = 5;
+
+    /** Fetches a range of a file, and blocks until it has arrived. */
     interface Web {
         byte[] fetch(String address, long begin, int bytes);
     }
 
+    private record Server(String url, MachineRun<WebSeed.Input, WebSeed.Output> run) {}
+
     private final World world;
     private final Web web;
     private final Consumer<TorrentInput> swarm;
-    private final Map<Integer, MachineRun<WebSeed.Input, WebSeed.Output>> servers = new ConcurrentHashMap<>();
+    private final IntSupplier peerNumbers;
+    private final Map<Integer, Server> active = new ConcurrentHashMap<>();
+    private final Map<String, TorrentSource> statuses = new ConcurrentSkipListMap<>();
+    private final Queue<String> untried = new ConcurrentLinkedQueue<>();
+    /** Servers that made room after one failure. They get another turn when an active one is given up. */
+    private final Queue<String> replaced = new ConcurrentLinkedQueue<>();
 
-    WebSeeds(World world, Web web, Consumer<TorrentInput> swarm) {
+    private volatile @Nullable Metainfo torrent;
+
+    WebSeeds(World world, Web web, Consumer<TorrentInput> swarm, IntSupplier peerNumbers) {
         this.world = world;
         this.web = web;
         this.swarm = swarm;
+        this.peerNumbers = peerNumbers;
     }
 
-    /** @param numbers gives each a number among the peers */
-    void begin(Metainfo torrent, IntSupplier numbers) {
-        torrent.webSeeds().stream()
-                .filter(address -> address.matches("(?i)https?://.*"))
-                .limit(SERVERS_MAX)
-                .forEach(address -> begin(new WebSeed(torrent, address), numbers.getAsInt()));
+    /** Adds servers to the list that {@link #begin} starts with. */
+    void add(List<String> urls) {
+        for (String given : urls) {
+            String url = given.strip();
+            if (url.isEmpty() || statuses.containsKey(url)) {
+                continue;
+            }
+            boolean supported = url.matches("(?is)https?://.*");
+            report(url, supported ? "not asked yet" : "only http:// and https:// are supported", !supported);
+            if (supported) {
+                untried.add(url);
+            }
+        }
     }
 
-    private void begin(WebSeed server, int number) {
+    void begin(Metainfo known) {
+        add(known.webSeeds());
+        torrent = known;
+        for (int i = 0; i < ACTIVE_MAX; i++) {
+            startNext();
+        }
+    }
+
+    List<TorrentSource> sources() {
+        return List.copyOf(statuses.values());
+    }
+
+    private void report(String url, String status, boolean failed) {
+        statuses.put(url, new TorrentSource("web seed", UrlText.redact(url), status, failed));
+    }
+
+    private void startNext() {
+        Metainfo known = torrent;
+        String first = untried.poll();
+        String url = first == null ? replaced.poll() : first;
+        if (known == null || url == null) {
+            return;
+        }
+        if (first != null) {
+            report(url, "no answer yet", false);
+        }
+        int number = peerNumbers.getAsInt();
+        WebSeed seed = new WebSeed(known, url);
         MachineRun<WebSeed.Input, WebSeed.Output> run = new MachineRun<>(
-                world,
-                server,
-                new WebSeed.Input.Tick(),
-                new SplittableRandom(number),
-                output -> perform(number, output));
-        servers.put(number, run);
+                world, seed, new WebSeed.Input.Tick(), new SplittableRandom(number), output -> perform(number, output));
+        active.put(number, new Server(url, run));
         run.start("a web server");
-        swarm.accept(new TorrentInput.Linked(number, NOWHERE, false, server.handshake()));
+        swarm.accept(new TorrentInput.Linked(number, NOWHERE, false, seed.handshake()));
         run.give(new WebSeed.Input.Start());
     }
 
@@ -62,43 +109,78 @@ final class WebSeeds implements AutoCloseable {
         switch (output) {
             case WebSeed.Output.Say(WireMessage message) -> swarm.accept(new TorrentInput.Received(number, message));
             case WebSeed.Output.Fetch fetch -> world.spawn("asks a web server", () -> fetch(number, fetch));
-            case WebSeed.Output.GiveUp _ -> {
-                drop(number);
-                swarm.accept(new TorrentInput.Unlinked(number));
-            }
+            case WebSeed.Output.GiveUp _ -> replace(number);
         }
     }
 
     private void fetch(int number, WebSeed.Output.Fetch wanted) {
-        WebSeed.Input answer;
+        Server server = active.get(number);
+        if (server == null) {
+            return;
+        }
+        byte[] bytes;
         try {
-            answer = new WebSeed.Input.Fetched(web.fetch(wanted.address(), wanted.begin(), wanted.bytes()));
+            bytes = web.fetch(wanted.address(), wanted.begin(), wanted.bytes());
         } catch (PeerException | IllegalArgumentException e) {
-            answer = new WebSeed.Input.Failed();
+            failed(number, server, String.valueOf(e.getMessage()));
+            return;
         }
-        MachineRun<WebSeed.Input, WebSeed.Output> run = servers.get(number);
-        if (run != null) {
-            run.give(answer);
+        if (bytes.length != wanted.bytes()) {
+            failed(number, server, "its file is shorter than the torrent says");
+        } else if (active.containsKey(number)) {
+            report(server.url(), "it sends data", false);
+            server.run().give(new WebSeed.Input.Fetched(bytes));
         }
     }
 
-    /** Something for a peer, where it is one of these. */
+    private void failed(int number, Server server, String reason) {
+        if (!active.containsKey(number)) {
+            return;
+        }
+        report(server.url(), reason, true);
+        if (untried.isEmpty()) {
+            server.run().give(new WebSeed.Input.Failed());
+        } else {
+            replaced.add(server.url());
+            replace(number);
+        }
+    }
+
+    private void replace(int number) {
+        if (stop(number) != null) {
+            swarm.accept(new TorrentInput.Unlinked(number));
+            startNext();
+        }
+    }
+
+    /** Passes on a message if the peer is a web seed. */
     void said(int number, WireMessage message) {
-        MachineRun<WebSeed.Input, WebSeed.Output> run = servers.get(number);
-        if (run != null) {
-            run.give(new WebSeed.Input.Said(message));
+        Server server = active.get(number);
+        if (server != null) {
+            server.run().give(new WebSeed.Input.Said(message));
         }
     }
 
-    void drop(int number) {
-        MachineRun<WebSeed.Input, WebSeed.Output> run = servers.remove(number);
-        if (run != null) {
-            run.close();
+    /** Handles the swarm's decision to disconnect a peer, if it is a web seed. */
+    void dropped(int number, String reason, boolean stillNeeded) {
+        Server server = stop(number);
+        if (server != null && stillNeeded) {
+            report(server.url(), "no longer used: " + reason, true);
+            world.spawn("starts a web seed", this::startNext);
         }
+    }
+
+    private @Nullable Server stop(int number) {
+        Server server = active.remove(number);
+        if (server != null) {
+            server.run().close();
+        }
+        return server;
     }
 
     @Override
     public void close() {
-        servers.keySet().forEach(this::drop);
+        torrent = null;
+        active.keySet().forEach(this::stop);
     }
 }

@@ -17,6 +17,9 @@ final class Contacts {
     /** Below these, servers of other kinds listen, which strangers may want us to knock at. */
     private static final int PORT_MIN = 1024;
 
+    private static final int DIAL_BURST = 100;
+    private static final long DIAL_INTERVAL_NS = SECOND / 50;
+
     private static final class Contact {
         int failures;
         long nextNs;
@@ -33,6 +36,8 @@ final class Contacts {
 
     private final boolean privateAddresses;
     private final Map<Endpoint, Contact> known = new LinkedHashMap<>();
+    /** A token bucket for dials: the time up to which the allowance has been used. */
+    private long dialedUntilNs = Long.MIN_VALUE;
 
     Contacts(boolean privateAddresses) {
         this.privateAddresses = privateAddresses;
@@ -66,12 +71,14 @@ final class Contacts {
      * @param complete whether we have everything
      */
     List<Endpoint> take(int count, boolean complete, long nowNs) {
+        dialedUntilNs = Math.max(dialedUntilNs, nowNs - DIAL_BURST * DIAL_INTERVAL_NS);
         List<Endpoint> taken = known.entrySet().stream()
                 .filter(one -> one.getValue().isDue(complete, nowNs))
                 .sorted(Comparator.comparingInt(one -> one.getValue().own ? -1 : one.getValue().failures))
-                .limit(count)
+                .limit(Math.clamp((nowNs - dialedUntilNs) / DIAL_INTERVAL_NS, 0, count))
                 .map(Map.Entry::getKey)
                 .toList();
+        dialedUntilNs += taken.size() * DIAL_INTERVAL_NS;
         taken.forEach(this::use);
         return taken;
     }

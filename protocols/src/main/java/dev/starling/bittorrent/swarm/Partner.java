@@ -15,6 +15,9 @@ import java.util.Set;
 /** What is known of a connected peer. */
 final class Partner implements Slots.Candidate {
     static final int WINDOW_MIN = 4;
+    /** Enough blocks for one HTTP request of 4 MiB under way, and one in preparation. */
+    private static final int WEB_SEED_ASKS_MAX = 512;
+
     private static final int LATE_MAX = 1_000;
     /** A round of ten seconds is too short to give a piece in. */
     private static final int TURN_ROUNDS = 3;
@@ -26,6 +29,8 @@ final class Partner implements Slots.Candidate {
     final long sinceNs;
     /** Who it is for limits and blame: its address, of IPv6 the network. */
     final String home;
+    /** Whether this is a {@link WebSeed}, which has no endpoint. */
+    final boolean webSeed;
 
     // What they have. Until the torrent is known, their words are kept as they came.
     final BitSet has = new BitSet();
@@ -95,7 +100,13 @@ final class Partner implements Slots.Candidate {
         this.theirs = theirs;
         // On this machine many peers have one address, and web servers are known by no address at all.
         IpAddress ip = at.ip().leadsTo();
-        home = ip.isLoopback() || ip.isAny() ? theirs.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
+        webSeed = at.port() == 0 && at.ip().isAny();
+        home = webSeed
+                ? "web seed " + theirs.peerId().hex()
+                : ip.isLoopback() || ip.isAny() ? theirs.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
+        if (webSeed) {
+            asksMax = WEB_SEED_ASKS_MAX;
+        }
         sinceNs = nowNs;
         heardAtNs = nowNs;
         saidAtNs = nowNs;

@@ -35,7 +35,21 @@ final class Picker {
     /** Those that were wrong when several had given them, and are taken from one. */
     private final BitSet fromOne = new BitSet();
 
+    /** Pieces that are neither here nor wanted. */
+    private final BitSet skipped = new BitSet();
+
+    private final int skippedCount;
+    /** Web seeds get requests before they have answered at all, so several silent ones may hold the same block. */
+    private boolean hasWebSeeds;
+
     Picker(Metainfo torrent, BitSet have) {
+        this(torrent, have, new BitSet());
+    }
+
+    Picker(Metainfo torrent, BitSet have, BitSet unwanted) {
+        skipped.or(unwanted.get(0, torrent.pieces()));
+        skipped.andNot(have);
+        skippedCount = skipped.cardinality();
         pieceBytes = torrent.pieceBytes();
         shorter = torrent.shorter();
         lastBytes = torrent.lastBytes();
@@ -43,6 +57,7 @@ final class Picker {
         copies = new int[torrent.pieces()];
         missing.set(0, torrent.pieces());
         missing.andNot(have);
+        missing.andNot(skipped);
         had = have.cardinality();
         tally(0, missing.cardinality());
     }
@@ -89,6 +104,15 @@ final class Picker {
         return had == copies.length;
     }
 
+    /** Returns whether all wanted pieces are here. */
+    boolean finished() {
+        return had + skippedCount == copies.length;
+    }
+
+    boolean needs(int piece) {
+        return !have.get(piece) && !skipped.get(piece);
+    }
+
     int pieces() {
         return copies.length;
     }
@@ -128,6 +152,7 @@ final class Picker {
 
     /** The same as one long block, of up to so many that follow each other. */
     Optional<Block> next(Partner partner, int blocksMax, RandomGenerator random) {
+        hasWebSeeds |= partner.webSeed;
         Begun chosen = begun.get(partner.giving);
         if (chosen == null || chosen.free == 0 || (fromOne.get(chosen.piece) && chosen.giver != partner.peer)) {
             chosen = choose(partner, random);
@@ -169,7 +194,7 @@ final class Picker {
                 shared = !fromOne.get(one.piece) && shared == null ? one : shared;
             }
         }
-        int piece = rarest(partner, random);
+        int piece = partner.webSeed ? following(partner, random) : rarest(partner, random);
         if (piece == NONE) {
             return shared;
         }
@@ -177,6 +202,13 @@ final class Picker {
         Begun made = new Begun(piece, Math.ceilDiv(bytesOf(piece), BLOCK_BYTES));
         begun.put(piece, made);
         return made;
+    }
+
+    /** A web seed gets pieces in order, so that one request covers several. It moves elsewhere when it meets another peer's piece. */
+    private int following(Partner partner, RandomGenerator random) {
+        int next = missing.nextSetBit(partner.giving + 1);
+        boolean usable = next >= 0 && partner.has.get(next) && !begun.containsKey(partner.giving + 1);
+        return usable ? next : rarest(partner, random);
     }
 
     /** Goes round from a place that luck chooses, until it meets one of which none is rarer. */
@@ -219,7 +251,7 @@ final class Picker {
                 continue;
             }
             for (int i = 0; i < one.askers.length; i++) {
-                if (one.askers[i] == 1 && !one.came.get(i)) {
+                if ((one.askers[i] == 1 || (hasWebSeeds && one.askers[i] > 1)) && !one.came.get(i)) {
                     one.askers[i]++;
                     return Optional.of(block(one.piece, i, 1));
                 }

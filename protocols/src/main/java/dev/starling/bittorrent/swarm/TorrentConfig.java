@@ -5,7 +5,7 @@ package dev.starling.bittorrent.swarm;
  *
  * @param slots peers that may ask for what they give: 8, as libtorrent 2; one more by luck
  * @param peersMax connections: 80
- * @param dialingMax attempts at once: 16
+ * @param dialingMax attempts at once: 400, because most addresses from trackers never answer
  * @param uploadPerSecond bytes that are given away a second; 0 for as many as there are takers for
  * @param privateAddresses whether peers that others tell of may be in private networks, or on this machine
  * @param port where others reach us; 0 for nowhere
@@ -19,7 +19,7 @@ public record TorrentConfig(
         boolean privateAddresses,
         int port,
         boolean dht) {
-    public static final TorrentConfig DEFAULT = new TorrentConfig(8, 80, 16, 0, false, 0, false);
+    public static final TorrentConfig DEFAULT = new TorrentConfig(8, 80, 400, 0, false, 0, false);
 
     public TorrentConfig {
         if (slots < 1 || peersMax < 1 || dialingMax < 1 || uploadPerSecond < 0 || port < 0 || port > 65_535) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Takes part in the swarm of one torrent: see the package. */
@@ -30,6 +31,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
 
     private final TorrentConfig config;
     private final Bytes peerId;
+    private final Function<Metainfo, BitSet> unwanted;
     private final Metadata metadata;
     private final Contacts contacts;
     private final Slots slots;
@@ -50,6 +52,12 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
      * @param peerId ours: 20 bytes
      */
     public TorrentMachine(TorrentConfig config, Bytes infoHash, Bytes peerId) {
+        this(config, infoHash, peerId, torrent -> new BitSet());
+    }
+
+    /** Creates a machine that does not download the pieces that {@code unwanted} returns for the torrent. */
+    public TorrentMachine(TorrentConfig config, Bytes infoHash, Bytes peerId, Function<Metainfo, BitSet> unwanted) {
+        this.unwanted = unwanted;
         this.config = config;
         this.peerId = peerId;
         metadata = new Metadata(infoHash);
@@ -144,7 +152,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         long housemates = partners.values().stream()
                 .filter(one -> one.home.equals(partner.home))
                 .count();
-        if (blame.isBanned(partner) || partners.size() >= config.peersMax() || housemates >= PER_HOME_MAX) {
+        // More dials may succeed than there are places, so some places stay reserved for incoming connections.
+        int places = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
+        if (blame.isBanned(partner) || (partners.size() >= places && !partner.webSeed) || housemates >= PER_HOME_MAX) {
             contacts.left(in.at(), true, env.nowNs());
             env.out(new TorrentOutput.Drop(in.peer(), "no place"));
             return;
@@ -223,10 +233,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     private void dial(Env<? super TorrentOutput> env) {
-        // Half of the places are for those who come to us.
-        int room =
-                Math.min(config.dialingMax() - dialing, Math.ceilDiv(config.peersMax(), 2) - partners.size() - dialing);
-        if (room <= 0) {
+        int room = config.dialingMax() - dialing;
+        // Half of the places are for incoming connections.
+        if (room <= 0 || 2 * partners.size() >= config.peersMax()) {
             return;
         }
         partners.values().forEach(partner -> contacts.use(partner.address()));
@@ -358,7 +367,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     // ---- what they have
 
     private void opened(TorrentInput.Opened in, Env<? super TorrentOutput> env) {
-        Picker opened = new Picker(in.torrent(), in.have());
+        Picker opened = new Picker(in.torrent(), in.have(), unwanted.apply(in.torrent()));
         picker = opened;
         known(in.torrent());
         for (Partner partner : List.copyOf(partners.values())) {
@@ -374,7 +383,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                 interest(partner, env);
             }
         }
-        if (opened.complete()) {
+        if (opened.finished()) {
             env.out(new TorrentOutput.Notify(new TorrentEvent.Complete()));
         }
     }
@@ -409,7 +418,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             partner.has.set(piece);
             if (known != null) {
                 known.count(piece, 1);
-                partner.useful += known.has(piece) ? 0 : 1;
+                partner.useful += known.needs(piece) ? 1 : 0;
             }
         }
     }
@@ -450,8 +459,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
         known.right(in.piece());
         env.out(new TorrentOutput.Notify(new TorrentEvent.Got(in.piece())));
-        boolean complete = known.complete();
-        if (complete) {
+        if (known.finished()) {
             tellState(env);
             env.out(new TorrentOutput.Notify(new TorrentEvent.Complete()));
         }

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * A web server that has the files, too (BEP 19), as a peer of a {@link TorrentMachine}: it has everything, and answers requests out of stretches that it is asked for, one at
- * a time. A stretch begins with a block that is wanted and ends with its piece, since the rest is wanted next.
+ * a time. A stretch begins with a block that is wanted and ends with its piece, or with the last of the following pieces that are wanted too.
  */
 public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     private static final long SECOND = 1_000_000_000L;
@@ -60,8 +60,9 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     /** Parts of the stretch that have not come. */
     private final ArrayDeque<Part> missing = new ArrayDeque<>();
 
-    private int piece = -1;
-    private int begin;
+    /** The position of the stretch in the torrent. */
+    private long from;
+
     private byte[] stretch = {};
     private boolean fetching;
     private int failures;
@@ -155,10 +156,10 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
         for (Iterator<Block> all = wanted.iterator(); all.hasNext(); ) {
             Block block = all.next();
-            int from = block.begin() - begin;
-            if (block.piece() == piece && from >= 0 && from + block.length() <= stretch.length) {
+            long offset = position(block) - from;
+            if (offset >= 0 && offset + block.length() <= stretch.length) {
                 all.remove();
-                byte[] data = Bytes.of(stretch, from, block.length()).shared();
+                byte[] data = Bytes.of(stretch, (int) offset, block.length()).shared();
                 say(new WireMessage.Data(block.piece(), block.begin(), data, 0), env);
             }
         }
@@ -168,11 +169,20 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
     }
 
+    private long position(Block block) {
+        return (long) block.piece() * torrent.pieceBytes() + block.begin();
+    }
+
     private void begin(Block first) {
-        piece = first.piece();
-        begin = first.begin();
-        stretch = new byte[Math.min(torrent.bytesOf(piece) - begin, Math.max(STRETCH_MAX, first.length()))];
-        long from = (long) piece * torrent.pieceBytes() + begin;
+        int last = first.piece();
+        for (Block block : wanted) {
+            if (block.piece() == last + 1 && block.begin() == 0) {
+                last++;
+            }
+        }
+        from = position(first);
+        long end = (long) last * torrent.pieceBytes() + torrent.bytesOf(last);
+        stretch = new byte[(int) Math.min(end - from, Math.max(STRETCH_MAX, first.length()))];
         long to = from + stretch.length;
         long at = 0;
         for (Metainfo.File file : torrent.files()) {

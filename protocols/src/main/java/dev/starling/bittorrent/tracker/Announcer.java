@@ -4,9 +4,14 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/** Which tracker is told what, and when: one of each tier, the next one where it does not answer (BEP 12). */
+/**
+ * Schedules announces: one tracker of each tier is enough (BEP 12). If a tracker fails or is silent for a second, the next one of its tier
+ * is asked, and the first answer counts.
+ */
 public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> {
     private static final long SECOND = 1_000_000_000L;
     private static final int AGAIN_MIN_SECONDS = 60;
@@ -15,6 +20,10 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     private static final int DOUBLINGS_MAX = 5;
     /** Each takes a socket, and memory for its answer. */
     private static final int AT_ONCE = 32;
+    /** After this time a request stops holding up other trackers, although its answer is still welcome. */
+    private static final long SILENT_NS = SECOND;
+    /** The limit for all open requests, the silent ones included. */
+    private static final int PENDING_MAX = 256;
 
     /** What it is told. */
     public sealed interface Input {
@@ -40,14 +49,24 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     /** Trackers of which one is enough, that which answered last in front. */
     private static final class Tier {
         final List<String> trackers;
-        int at;
+        /** The trackers whose answers are awaited. */
+        final Set<String> pending = new HashSet<>();
+        /** How many trackers were asked in this round. */
+        int asked;
+
         int rounds;
         boolean started;
-        boolean asking;
+        /** When the latest request counts as silent; NEVER if there is none or it already does. */
+        long silentNs = Env.NEVER;
+
         long nextNs;
 
         Tier(List<String> trackers) {
             this.trackers = trackers;
+        }
+
+        boolean hasNext() {
+            return asked < trackers.size() && silentNs == Env.NEVER;
         }
     }
 
@@ -62,11 +81,12 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     @Override
     public long deadlineNs() {
         long next = Env.NEVER;
-        if (asking() >= AT_ONCE) {
+        if (!running) {
             return next;
         }
+        boolean hasRoom = room() > 0;
         for (Tier tier : tiers) {
-            next = running && !tier.asking ? Math.min(next, tier.nextNs) : next;
+            next = Math.min(next, hasRoom && tier.hasNext() ? tier.nextNs : tier.silentNs);
         }
         return next;
     }
@@ -98,23 +118,35 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         }
     }
 
-    private long asking() {
-        return tiers.stream().filter(tier -> tier.asking).count();
+    /** Returns how many more requests may start now. */
+    private long room() {
+        long fresh = tiers.stream().filter(tier -> tier.silentNs != Env.NEVER).count();
+        int pending = tiers.stream().mapToInt(tier -> tier.pending.size()).sum();
+        return Math.max(0, Math.min(AT_ONCE - fresh, PENDING_MAX - pending));
     }
 
     /** Those first that have waited longest. */
     private void askDue(Env<? super Ask> env) {
+        for (Tier tier : tiers) {
+            if (tier.silentNs <= env.nowNs()) {
+                tier.silentNs = Env.NEVER;
+            }
+        }
         tiers.stream()
-                .filter(tier -> running && !tier.asking && tier.nextNs <= env.nowNs())
+                .filter(tier -> running && tier.hasNext() && tier.nextNs <= env.nowNs())
                 .sorted(Comparator.comparingLong(tier -> tier.nextNs))
-                .limit(AT_ONCE - asking())
+                .limit(room())
                 .toList()
-                .forEach(tier -> ask(tier, tier.started ? Announce.Event.NONE : Announce.Event.STARTED, env));
+                .forEach(tier -> askNext(tier, env));
     }
 
-    private static void ask(Tier tier, Announce.Event event, Env<? super Ask> env) {
-        tier.asking = true;
-        env.out(new Ask(tier.trackers.get(tier.at), event));
+    private static void askNext(Tier tier, Env<? super Ask> env) {
+        Announce.Event event = tier.started && tier.asked == 0 ? Announce.Event.NONE : Announce.Event.STARTED;
+        String tracker = tier.trackers.get(tier.asked++);
+        tier.pending.add(tracker);
+        tier.nextNs = env.nowNs();
+        tier.silentNs = env.nowNs() + SILENT_NS;
+        env.out(new Ask(tracker, event));
     }
 
     /** To the first of those who know of us; the others notice by themselves. */
@@ -122,32 +154,35 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         tiers.stream()
                 .filter(tier -> tier.started)
                 .limit(AT_ONCE)
-                .forEach(tier -> env.out(new Ask(tier.trackers.get(tier.at), event)));
+                .forEach(tier -> env.out(new Ask(tier.trackers.getFirst(), event)));
     }
 
     private static void answered(Tier tier, Input.Answered in, long nowNs) {
-        if (tier.trackers.get(tier.at).equals(in.tracker())) {
-            tier.asking = false;
+        if (tier.pending.contains(in.tracker())) {
+            endRound(tier, nowNs + Math.clamp(in.againSeconds(), AGAIN_MIN_SECONDS, AGAIN_MAX_SECONDS) * SECOND);
             tier.started = true;
             tier.rounds = 0;
-            tier.nextNs = nowNs + Math.clamp(in.againSeconds(), AGAIN_MIN_SECONDS, AGAIN_MAX_SECONDS) * SECOND;
-            tier.trackers.remove(tier.at);
+            tier.trackers.remove(in.tracker());
             tier.trackers.addFirst(in.tracker());
-            tier.at = 0;
         }
     }
 
     private void failed(Tier tier, String tracker, Env<? super Ask> env) {
-        if (!tier.trackers.get(tier.at).equals(tracker) || !running || !tier.asking) {
+        if (!running || !tier.pending.remove(tracker)) {
             return;
         }
-        tier.at = (tier.at + 1) % tier.trackers.size();
-        if (tier.at != 0) {
-            ask(tier, Announce.Event.STARTED, env);
-            return;
+        if (tier.asked < tier.trackers.size()) {
+            askNext(tier, env);
+        } else if (tier.pending.isEmpty()) {
+            endRound(tier, env.nowNs() + ((FAILED_SECONDS * SECOND) << Math.min(tier.rounds, DOUBLINGS_MAX)));
+            tier.rounds++;
         }
-        tier.asking = false;
-        tier.nextNs = env.nowNs() + ((FAILED_SECONDS * SECOND) << Math.min(tier.rounds, DOUBLINGS_MAX));
-        tier.rounds++;
+    }
+
+    private static void endRound(Tier tier, long nextNs) {
+        tier.pending.clear();
+        tier.asked = 0;
+        tier.silentNs = Env.NEVER;
+        tier.nextNs = nextNs;
     }
 }

@@ -8,11 +8,14 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ public final class HttpTracker {
     private static final int VALUES_MAX = 20_000;
     private static final int PEERS_MAX = 1_000;
     private static final int SCRAPED_MAX = 100;
+    private static final int TRACKER_ID_BYTES_MAX = 256;
     private static final int SOON_SECONDS = 120;
     private static final String PLAIN = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
 
@@ -42,6 +46,50 @@ public final class HttpTracker {
                         : "&event=" + announce.event().name().toLowerCase(Locale.ROOT));
     }
 
+    /**
+     * Returns the announce URL with the client's identification.
+     *
+     * @param key identifies the client when its address changes (BEP 7)
+     * @param trackerId the {@code tracker id} of an earlier answer, or empty
+     */
+    public static String question(String tracker, Announce announce, int key, Bytes trackerId) {
+        return question(tracker, announce) + "&key="
+                + HexFormat.of().withUpperCase().toHexDigits(key)
+                + (trackerId.isEmpty() ? "" : "&trackerid=" + encoded(trackerId));
+    }
+
+    /** Returns the reason if a body is a tracker's refusal. */
+    public static Optional<String> failureReason(byte[] body) {
+        return dictionary(body).flatMap(said -> said.get("failure reason")).flatMap(Bencoded::text);
+    }
+
+    /** Returns the id that the tracker wants to get back with later announces. */
+    public static Optional<Bytes> trackerId(byte[] body) {
+        return dictionary(body)
+                .map(said -> said.bytes("tracker id"))
+                .filter(id -> !id.isEmpty() && id.length() <= TRACKER_ID_BYTES_MAX);
+    }
+
+    /** Scripts on web servers leave blanks before their answer, and blanks or warnings after it. */
+    private static Optional<Bencoded> dictionary(byte[] body) {
+        int start = 0;
+        while (start < body.length && Character.isWhitespace(body[start])) {
+            start++;
+        }
+        try {
+            return Optional.of(Bencoded.first(Arrays.copyOfRange(body, start, body.length), VALUES_MAX))
+                    .filter(Bencoded::isTable);
+        } catch (IllegalArgumentException notBencoded) {
+            return Optional.empty();
+        }
+    }
+
+    private static IllegalArgumentException notAnAnswer(byte[] body) {
+        String start = Bytes.of(body, 0, Math.min(body.length, 64)).text().strip();
+        String what = body.length == 0 ? "empty" : start.startsWith("<") ? "a web page" : "not a bencoded dictionary";
+        return new IllegalArgumentException("this is not a tracker's answer: it is " + what);
+    }
+
     private static String encoded(Bytes bytes) {
         StringBuilder text = new StringBuilder();
         for (byte b : bytes.shared()) {
@@ -61,14 +109,10 @@ public final class HttpTracker {
      * @throws IllegalArgumentException for a refusal, with its reason, and for nonsense
      */
     public static Announce.Answer answer(byte[] body) {
-        // Scripts on web servers leave blanks or warnings behind their answer.
-        Bencoded said = Bencoded.first(body, VALUES_MAX);
+        Bencoded said = dictionary(body).orElseThrow(() -> notAnAnswer(body));
         said.get("failure reason").flatMap(Bencoded::text).ifPresent(reason -> {
             throw new IllegalArgumentException("it refuses: " + reason);
         });
-        if (!said.isTable()) {
-            throw new IllegalArgumentException("it answers nonsense");
-        }
         List<Endpoint> peers = new ArrayList<>(PackedPeers.unpack(said.bytes("peers"), true, PEERS_MAX));
         peers.addAll(PackedPeers.unpack(said.bytes("peers6"), false, PEERS_MAX));
         for (Bencoded peer : said.items("peers")) {

@@ -18,6 +18,9 @@ import java.util.Map;
 /** Asks trackers by datagrams (BEP 15): a number that proves our address first, then the question. */
 public final class UdpTrackerMachine
         implements Machine<DatagramInput<UdpTrackerMachine.Question>, DatagramOutput<UdpTrackerMachine.Told>> {
+    /** The beginning of the reason when the tracker answered with an error. */
+    public static final String REFUSAL = "it refuses: ";
+
     static final long PROTOCOL = 0x41727101980L;
     static final int CONNECT = 0;
     static final int ANNOUNCE = 1;
@@ -197,7 +200,7 @@ public final class UdpTrackerMachine
             connected.remove(from, env.nowNs());
             String reason =
                     Bytes.of(datagram, data.position(), data.remaining()).text();
-            tell(new Told.Failed(one.question.token(), "it refuses: " + reason), env);
+            tell(new Told.Failed(one.question.token(), REFUSAL + reason), env);
         }
     }
 }

@@ -119,13 +119,17 @@ class WebSeedTest {
     }
 
     @Test
-    void a_file_comes_from_a_server_piece_by_piece() {
-        byte[] film = file("http://mirror.example/a%20film", 10 * PIECE + 5);
+    void a_file_comes_from_a_server_in_order_and_in_requests_that_span_pieces() {
+        byte[] film = file("http://mirror.example/a%20film", 200 * PIECE + 5);
         begin(torrent(Map.of("length", Bencode.number(film.length)), film.length), "http://mirror.example/");
         run(5);
 
         assertThat(got).isEqualTo(film);
-        assertThat(fetched).hasSize(11);
+        assertThat(fetched)
+                .hasSizeLessThan(40)
+                .extracting(WebSeed.Output.Fetch::begin)
+                .isSorted();
+        assertThat(fetched.stream().mapToInt(WebSeed.Output.Fetch::bytes).sum()).isEqualTo(film.length);
     }
 
     @Test

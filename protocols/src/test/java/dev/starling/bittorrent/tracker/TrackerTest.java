@@ -101,6 +101,36 @@ class TrackerTest {
     }
 
     @Test
+    void a_silent_tracker_holds_up_its_tier_for_one_second_and_its_late_answer_counts() {
+        Announcer announcer = new Announcer(List.of(List.of("a", "b", "c")));
+        List<Announcer.Ask> asked = new ArrayList<>();
+        announcer.handle(new Announcer.Input.Start(), new TestEnv<>(nowNs, asked::add, random));
+        assertThat(announcer.deadlineNs()).isEqualTo(nowNs + SECOND);
+        TestEnv<Announcer.Ask> later = new TestEnv<>(nowNs + SECOND, asked::add, random);
+        announcer.handle(new Announcer.Input.Tick(), later);
+        assertThat(asked).hasSize(2).doesNotHaveDuplicates();
+
+        announcer.handle(new Announcer.Input.Answered(asked.getFirst().tracker(), 600), later);
+
+        assertThat(announcer.deadlineNs()).isEqualTo(nowNs + 601 * SECOND);
+    }
+
+    @Test
+    void an_http_announce_carries_the_key_and_the_tracker_id() {
+        Bytes id = HttpTracker.trackerId(Bytes.utf8("\nd10:tracker id3:a be").toArray())
+                .orElseThrow();
+
+        assertThat(HttpTracker.question("http://t/announce", announce(1, 0, Announce.Event.NONE), 0xbeef, id))
+                .endsWith("&key=0000BEEF&trackerid=a%20b");
+    }
+
+    @Test
+    void a_web_page_is_not_a_trackers_answer() {
+        assertThatThrownBy(() -> HttpTracker.answer(Bytes.utf8("<html>").toArray()))
+                .hasMessage("this is not a tracker's answer: it is a web page");
+    }
+
+    @Test
     void of_many_tiers_some_are_asked_at_once_and_all_in_the_end() {
         Announcer announcer = new Announcer(IntStream.range(0, 100)
                 .mapToObj(tier -> List.of("udp://t" + tier))

@@ -1,0 +1,279 @@
+package dev.starling.net.http;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.http.HttpStatusException;
+import dev.starling.peer.link.WebQuestion;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpVersion;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** The HTTP client: GET with ranges, redirects, keep-alive, gzip and Basic authentication. Thread-safe; every call blocks. */
+public final class HttpFetcher implements AutoCloseable {
+    private static final int REDIRECTS_MAX = 10;
+    private static final int REMEMBERED_REDIRECTS_MAX = 256;
+    private static final int ERROR_BODY_BYTES_MAX = 16 << 10;
+
+    private final ProxySettings proxies;
+    private final ConnectionPool pool = new ConnectionPool();
+    /** Where the last range of a URL came from, so that the next one saves the redirects. */
+    private final Map<HttpUrl, HttpUrl> redirects = new ConcurrentHashMap<>();
+
+    private record Exchange(HttpConnection connection, HttpResponse response) {}
+
+    /** Opens no connection yet. */
+    public HttpFetcher(ProxySettings proxies) {
+        this.proxies = proxies;
+    }
+
+    /** Implements {@link dev.starling.peer.link.LinkDriver#fetch}. */
+    public byte[] fetch(WebQuestion question) {
+        HttpUrl url = parse(question);
+        HttpUrl remembered = redirects.get(url);
+        if (remembered != null && question.begin().isPresent()) {
+            try {
+                return follow(url, remembered, question);
+            } catch (PeerException expired) {
+                // Mirrors hand out signed URLs that expire, so the original URL gets another try.
+                redirects.remove(url);
+            }
+        }
+        return follow(url, url, question);
+    }
+
+    private static HttpUrl parse(WebQuestion question) {
+        try {
+            return requireHttp(HttpUrl.parse(question.address().toString()));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static HttpUrl requireHttp(HttpUrl url) {
+        if (!url.scheme().equals("http") && !url.scheme().equals("https")) {
+            throw new IllegalArgumentException(url + " is not an http:// or https:// URL");
+        }
+        return url;
+    }
+
+    private byte[] follow(HttpUrl original, HttpUrl first, WebQuestion question) {
+        TcpConnector connector =
+                new TcpConnector(proxies, question.mayBeAsked(), question.from(), HttpConnection.TIMEOUT);
+        HttpUrl url = first;
+        try {
+            for (int hops = 0; hops <= REDIRECTS_MAX; hops++) {
+                Optional<byte[]> continued = continueBody(url, connector, question);
+                if (continued.isPresent()) {
+                    return continued.get();
+                }
+                Exchange exchange = exchange(url, connector, question);
+                String location = exchange.response().headers().get("Location");
+                if (exchange.response().status().code() / 100 != 3 || location == null) {
+                    byte[] body = body(exchange, url, connector, question);
+                    remember(original, url, question);
+                    return body;
+                }
+                release(exchange.connection(), connector, url, false);
+                url = redirectTarget(url, location);
+            }
+        } catch (IOException e) {
+            String reason = e.getMessage() == null ? "the connection was closed" : e.getMessage();
+            throw new PeerException(PeerException.Code.UNREACHABLE, "cannot reach " + url.host() + ": " + reason, e);
+        }
+        throw new PeerException(
+                PeerException.Code.PROTOCOL, original.host() + " redirects more than " + REDIRECTS_MAX + " times");
+    }
+
+    private void remember(HttpUrl original, HttpUrl target, WebQuestion question) {
+        if (question.begin().isPresent() && !target.equals(original)) {
+            if (redirects.size() >= REMEMBERED_REDIRECTS_MAX) {
+                redirects.clear();
+            }
+            redirects.put(original, target);
+        }
+    }
+
+    private static HttpUrl redirectTarget(HttpUrl url, String location) {
+        // A header has one character for each byte, and the server expects the same bytes back.
+        String escaped = location.chars()
+                .mapToObj(c -> c < 128
+                        ? Character.toString(c)
+                        : "%" + HexFormat.of().withUpperCase().toHexDigits((byte) c))
+                .collect(Collectors.joining());
+        try {
+            return requireHttp(url.resolve(escaped));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, url.host() + " redirects, but " + e.getMessage());
+        }
+    }
+
+    private Exchange exchange(HttpUrl url, TcpConnector connector, WebQuestion question) throws IOException {
+        Optional<HttpConnection> ready = pool.takeReady(url, connector);
+        if (ready.isPresent()) {
+            try {
+                return send(ready.get(), url, question);
+            } catch (SocketTimeoutException e) {
+                throw e;
+            } catch (IOException closedWhileIdle) {
+                // A GET may be repeated on a new connection (RFC 9112 §9.3.1).
+            }
+        }
+        return send(pool.connect(url, connector), url, question);
+    }
+
+    private Exchange send(HttpConnection connection, HttpUrl url, WebQuestion question) throws IOException {
+        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, url.target());
+        HttpHeaders headers = request.headers()
+                .set("Host", url.authority())
+                .set("User-Agent", "Starling")
+                .set("Accept", "*/*")
+                .set("Accept-Encoding", question.begin().isPresent() ? "identity" : "gzip");
+        question.begin()
+                .ifPresent(begin -> headers.set("Range", "bytes=" + begin + "-" + (begin + question.bytesMax() - 1)));
+        url.basicAuthorization().ifPresent(value -> headers.set("Authorization", value));
+        try {
+            return new Exchange(connection, connection.send(url, request));
+        } catch (IOException | RuntimeException e) {
+            pool.discard(connection);
+            throw e;
+        }
+    }
+
+    private byte[] body(Exchange exchange, HttpUrl url, TcpConnector connector, WebQuestion question)
+            throws IOException {
+        HttpConnection connection = exchange.connection();
+        HttpResponse response = exchange.response();
+        int status = response.status().code();
+        boolean rangeIgnored = status == 200 && question.begin().isPresent();
+        byte[] body;
+        try {
+            if (status != 200 && (status != 206 || question.begin().isEmpty())) {
+                throw errorStatus(exchange, url, question);
+            }
+            String range = response.headers().get("Content-Range", "");
+            if (status == 206
+                    && !range.matches("(?i)bytes[ =]" + question.begin().getAsLong() + "-.*")) {
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL, url.host() + " answers with another range than was requested");
+            }
+            body = rangeIgnored ? skipAndRead(connection, url, question) : readAtMost(connection, question.bytesMax());
+        } catch (IOException | RuntimeException e) {
+            pool.discard(connection);
+            throw e;
+        }
+        release(connection, connector, url, rangeIgnored);
+        // Some servers label a .gz file as gzip-encoded. A range refers to the file's own bytes.
+        return question.begin().isPresent() ? body : decode(body, response, question.bytesMax());
+    }
+
+    /** Serves a range from the response to an earlier request, if the server ignored that request's range. */
+    private Optional<byte[]> continueBody(HttpUrl url, TcpConnector connector, WebQuestion question) {
+        Optional<HttpConnection> connection = question.begin().isPresent()
+                ? pool.takeInBody(url, connector, question.begin().getAsLong())
+                : Optional.empty();
+        if (connection.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            connection.get().restartDeadline();
+            byte[] range = skipAndRead(connection.get(), url, question);
+            release(connection.get(), connector, url, true);
+            return Optional.of(range);
+        } catch (IOException | PeerException closedWhileIdle) {
+            pool.discard(connection.get());
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] skipAndRead(HttpConnection connection, HttpUrl url, WebQuestion question) throws IOException {
+        long begin = question.begin().getAsLong();
+        while (connection.position() < begin) {
+            if (connection.skip(begin - connection.position()) == 0) {
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        url.host() + " has a file of only " + connection.position() + " bytes");
+            }
+        }
+        return connection.readNBytes(question.bytesMax());
+    }
+
+    /** @param keepBody whether a later range may be read from the rest of the body */
+    private void release(HttpConnection connection, TcpConnector connector, HttpUrl url, boolean keepBody) {
+        try {
+            boolean inBody = keepBody && !connection.isAtEnd();
+            if (inBody || connection.finishResponse()) {
+                pool.keep(connection, connector, url, inBody);
+                return;
+            }
+        } catch (IOException malformedRest) {
+            // The caller does not need the rest, but the connection cannot be reused.
+        }
+        pool.discard(connection);
+    }
+
+    private static PeerException errorStatus(Exchange exchange, HttpUrl url, WebQuestion question) {
+        byte[] body;
+        try {
+            body = question.begin().isPresent()
+                    ? new byte[0]
+                    : decode(
+                            exchange.connection().readNBytes(ERROR_BODY_BYTES_MAX),
+                            exchange.response(),
+                            ERROR_BODY_BYTES_MAX);
+        } catch (IOException | PeerException unreadable) {
+            body = new byte[0];
+        }
+        int status = exchange.response().status().code();
+        String advice = switch (status) {
+            case 401 ->
+                url.credentials().isEmpty() ? ": it needs USER:PASSWORD@ in the URL" : ": it rejects the password";
+            case 407 -> ": the proxy needs a valid USER:PASSWORD@ in its URL";
+            default -> "";
+        };
+        return new PeerException(
+                PeerException.Code.PROTOCOL,
+                url.host() + " answers with status " + status + advice,
+                new HttpStatusException(status, body));
+    }
+
+    private static byte[] decode(byte[] body, HttpResponse response, int bytesMax) throws IOException {
+        String encoding = response.headers().get("Content-Encoding", "").toLowerCase(Locale.ROOT);
+        if (!encoding.equals("gzip") && !encoding.equals("x-gzip")) {
+            return body;
+        }
+        try (InputStream unpacked = new GZIPInputStream(new ByteArrayInputStream(body))) {
+            return readAtMost(unpacked, bytesMax);
+        } catch (ZipException | EOFException e) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the answer is not valid gzip data", e);
+        }
+    }
+
+    private static byte[] readAtMost(InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax);
+        if (in.read() >= 0) {
+            throw new PeerException(PeerException.Code.TOO_LARGE, "the answer has more than " + bytesMax + " bytes");
+        }
+        return bytes;
+    }
+
+    /** Closes all connections; calls that are waiting for a response fail. */
+    @Override
+    public void close() {
+        pool.close();
+    }
+}

@@ -1,0 +1,180 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.bittorrent.tracker.Announce;
+import dev.starling.bittorrent.tracker.UdpTrackerMachine;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.link.LinkDriver;
+import java.net.IDN;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Announces to UDP trackers (BEP 15). The addresses of a tracker's name are tried a second apart, and the first answer counts. */
+final class UdpTrackers implements AutoCloseable {
+    private static final int DATAGRAM_BYTES_MAX = 8 << 10;
+    private static final int ADDRESSES_MAX = 8;
+    private static final Duration NEXT_ADDRESS = Duration.ofSeconds(1);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern AUTHORITY = Pattern.compile("(?:.*@)?\\[?([^\\[\\]]+)\\]?:([0-9]{1,5})");
+
+    private final World world;
+    private final LinkDriver links;
+    private final IpAddress from;
+    private final int key;
+    private final Predicate<IpAddress> allowed;
+    private final DatagramDriver datagrams;
+    private final DatagramRun<UdpTrackerMachine.Question> ownFamily;
+    private final Lock opening = new ReentrantLock();
+    private @Nullable DatagramRun<UdpTrackerMachine.Question> otherFamily;
+    private final AtomicLong tokens = new AtomicLong();
+    private final Map<Long, Request> requests = new ConcurrentHashMap<>();
+
+    /** @param remaining the number of addresses that have not failed yet */
+    private record Request(Pending<Announce.Answer> answer, AtomicInteger remaining) {
+        void failed(String reason) {
+            if (remaining.decrementAndGet() == 0 || reason.startsWith(UdpTrackerMachine.REFUSAL)) {
+                answer.fail(new PeerException(PeerException.Code.UNREACHABLE, reason));
+            }
+        }
+    }
+
+    UdpTrackers(World world, LinkDriver links, IpAddress from, int key, Predicate<IpAddress> allowed) {
+        this.world = world;
+        this.links = links;
+        this.from = from;
+        this.key = key;
+        this.allowed = allowed;
+        datagrams = world.datagrams();
+        ownFamily = open(from);
+    }
+
+    private DatagramRun<UdpTrackerMachine.Question> open(IpAddress local) {
+        DatagramRun<UdpTrackerMachine.Question> run = datagrams.open(new DatagramJob<>(
+                local.v4() == from.v4() ? "trackers" : "trackers-other-family",
+                new UdpTrackerMachine(key),
+                List.of(new Endpoint(local, 0)),
+                DATAGRAM_BYTES_MAX,
+                this::told,
+                broken -> {}));
+        run.begin();
+        return run;
+    }
+
+    private DatagramRun<UdpTrackerMachine.Question> socketFor(IpAddress tracker) {
+        if (tracker.v4() == from.v4()) {
+            return ownFamily;
+        }
+        if (!from.isAny()) {
+            throw new PeerException(PeerException.Code.UNREACHABLE, tracker + " cannot be reached from " + from);
+        }
+        opening.lock();
+        try {
+            if (otherFamily == null) {
+                otherFamily = open(IpAddress.parse(tracker.v4() ? "0.0.0.0" : "::"));
+            }
+            return otherFamily;
+        } finally {
+            opening.unlock();
+        }
+    }
+
+    /** Blocks until the tracker answers; throws with the reason if it does not. */
+    Announce.Answer announce(URI tracker, Announce announce, Duration timeout) {
+        List<Endpoint> addresses = allowedAddresses(tracker);
+        String path = Objects.requireNonNullElse(tracker.getRawPath(), "")
+                + (tracker.getRawQuery() == null ? "" : "?" + tracker.getRawQuery());
+        long token = tokens.incrementAndGet();
+        Request request = new Request(world.pending(), new AtomicInteger(addresses.size()));
+        requests.put(token, request);
+        try {
+            for (int i = 0; i < addresses.size(); i++) {
+                Endpoint at = addresses.get(i);
+                try {
+                    socketFor(at.ip()).command(new UdpTrackerMachine.Question(token, at, announce, path));
+                } catch (PeerException noSocket) {
+                    request.failed(String.valueOf(noSocket.getMessage()));
+                }
+                Optional<Announce.Answer> answer =
+                        request.answer().await(i == addresses.size() - 1 ? timeout : NEXT_ADDRESS);
+                if (answer.isPresent()) {
+                    return answer.get();
+                }
+            }
+            throw new PeerException(PeerException.Code.TIMEOUT, "no answer");
+        } finally {
+            requests.remove(token);
+        }
+    }
+
+    private List<Endpoint> allowedAddresses(URI tracker) {
+        Matcher authority = AUTHORITY.matcher(Objects.requireNonNullElse(tracker.getAuthority(), ""));
+        if (!authority.matches()) {
+            throw new IllegalArgumentException("a UDP tracker's URL needs a host and a port");
+        }
+        String host = authority.group(1);
+        int port = Integer.parseInt(authority.group(2));
+        List<Endpoint> all = host.matches("[0-9.]+|.*:.*")
+                ? List.of(new Endpoint(IpAddress.parse(host), port))
+                : resolve(IDN.toASCII(host), port);
+        List<Endpoint> usable = all.stream()
+                .filter(at -> allowed.test(at.ip()))
+                .sorted(Comparator.comparing(at -> at.ip().v4() != from.v4()))
+                .limit(ADDRESSES_MAX)
+                .toList();
+        if (usable.isEmpty()) {
+            throw new IllegalArgumentException(
+                    all.getFirst().ip() + " is a private address, which is asked with --private only");
+        }
+        return usable;
+    }
+
+    private List<Endpoint> resolve(String name, int port) {
+        Pending<List<Endpoint>> found = world.pending();
+        links.resolve(Multiaddr.parse("/dns/" + name + "/udp/" + port), done -> {
+            List<Endpoint> all = new ArrayList<>();
+            done.addresses().forEach(address -> address.endpoint().ifPresent(all::add));
+            found.complete(all);
+        });
+        return found.await(LOOKUP_TIMEOUT)
+                .filter(all -> !all.isEmpty())
+                .orElseThrow(
+                        () -> new PeerException(PeerException.Code.NOT_FOUND, "the name " + name + " was not found"));
+    }
+
+    private void told(UdpTrackerMachine.Told told) {
+        switch (told) {
+            case UdpTrackerMachine.Told.Answered(long token, Announce.Answer answer) ->
+                Optional.ofNullable(requests.get(token))
+                        .ifPresent(request -> request.answer().complete(answer));
+            case UdpTrackerMachine.Told.Failed(long token, String reason) ->
+                Optional.ofNullable(requests.get(token)).ifPresent(request -> request.failed(reason));
+        }
+    }
+
+    @Override
+    public void close() {
+        datagrams.close();
+    }
+}
