@@ -18,6 +18,9 @@ final class FileTree {
     /** A file takes two: its own, and the empty one below. */
     private static final int NAMES_MAX = 1_000_000;
 
+    /** Piece layers that belong to no file are ignored, as libtorrent ignores them. The limit bounds their memory. */
+    private static final int UNKNOWN_LAYERS_MAX = 1_000;
+
     private final long pieceBytes;
     private static final int HASH_BYTES = 32;
     private static final int PIECE_BYTES_MIN = 16 << 10;
@@ -78,7 +81,7 @@ final class FileTree {
      * @throws IllegalArgumentException for hashes of other files
      */
     Bytes hashes(Bencoded layers) {
-        if (layers.keys() > roots.size()) {
+        if (layers.keys() > roots.size() + UNKNOWN_LAYERS_MAX) {
             throw new IllegalArgumentException(
                     "the torrent has hashes for " + layers.keys() + " files, and " + roots.size() + " files");
         }
@@ -102,7 +105,8 @@ final class FileTree {
             if (layer.length() != HASH_BYTES * Math.ceilDiv(root.bytes, pieceBytes)
                     || !PieceHash.root(pieces, PieceHash.powerOfTwo(pieces.size()), nothing)
                             .equals(root.hash)) {
-                throw new IllegalArgumentException("the torrent's hashes are those of other files");
+                throw new IllegalArgumentException(
+                        "the torrent's hashes are those of other files: a piece layer of this version 2 torrent is damaged");
             }
             all.writeBytes(layer.shared());
         }

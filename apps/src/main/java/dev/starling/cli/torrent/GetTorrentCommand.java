@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\",\"sources\"};"
-                    + " kept counts pieces. After 10 s without data: {\"event\":\"stalled\",\"seconds\",\"sources\"}."
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\",\"sources\"}"
+                    + " or \"stalled\"."
         },
         footer = {
             "  starling torrent get debian.iso.torrent",
@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
 public final class GetTorrentCommand extends CliCommand {
     static final String ELSEWHERE = "; what exists is not replaced: name another place with --output";
 
-    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file, its URL, or a magnet link.")
+    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file, URL or magnet link.")
     private @Nullable String torrent;
 
     @Option(

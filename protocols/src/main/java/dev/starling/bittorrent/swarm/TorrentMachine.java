@@ -234,7 +234,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
 
     private void dial(Env<? super TorrentOutput> env) {
         int room = config.dialingMax() - dialing;
-        // Half of the places are for incoming connections.
+        // Dialing stops when half of the places are taken.
         if (room <= 0 || 2 * partners.size() >= config.peersMax()) {
             return;
         }
