@@ -17,7 +17,9 @@ module dev.starling.host {
             dev.starling.transfer;
     exports dev.starling.peer.host;
     exports dev.starling.peer.http to
-            dev.starling.net;
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.programs;
     exports dev.starling.peer.journal to
             dev.starling.documents,
             dev.starling.net;

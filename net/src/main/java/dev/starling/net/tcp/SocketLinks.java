@@ -8,6 +8,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
+import dev.starling.net.http.HttpFetcher;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
@@ -64,6 +65,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
     /** Every socket of this driver, from its making to its closing. */
     private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
 
+    private @Nullable HttpFetcher http;
     private volatile boolean closing;
     private volatile boolean silent;
 
@@ -411,7 +413,24 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     @Override
     public byte[] fetch(WebQuestion question) {
-        return WebPage.fetch(question);
+        return http().fetch(question);
+    }
+
+    /** The client is created on first use, so that other commands do not load the HTTP codec. */
+    private synchronized HttpFetcher http() {
+        if (closing) {
+            throw closed();
+        }
+        if (http == null) {
+            http = new HttpFetcher(new ProxySettings(System.getenv()));
+        }
+        return http;
+    }
+
+    private synchronized void closeHttp() {
+        if (http != null) {
+            http.close();
+        }
     }
 
     @Override
@@ -428,6 +447,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         List<DriverLoop> all = all();
         all.forEach(SocketLinks::refuseOn);
         closing = true;
+        closeHttp();
         for (Channel socket : sockets) {
             end(socket);
         }
