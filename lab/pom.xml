@@ -49,7 +49,8 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/src/build/ReleasedMethods.java</argument>
+                <argument>${project.basedir}/../peer/src/build/ReleasedMethods.java</argument>
+                <argument>lab</argument>
                 <argument>${project.build.outputDirectory}</argument>
               </arguments>
             </configuration>

@@ -192,7 +192,10 @@ public enum Multibase {
             throw tooLong();
         }
         int base = alphabet.length();
-        long groupBase = Math.powExact(base, GROUP_DIGITS);
+        long groupBase = 1;
+        for (int i = 0; i < GROUP_DIGITS; i++) {
+            groupBase *= base;
+        }
         // The least first; each holds more than three bytes.
         int[] groups = new int[data.length / 3 + 1];
         int used = 0;

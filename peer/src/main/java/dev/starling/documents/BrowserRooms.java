@@ -263,8 +263,7 @@ public final class BrowserRooms implements AutoCloseable {
 
     private Optional<OpenDocument> open(Key key, boolean forBrowser) {
         return forBrowser
-                ? ScopedValue.where(Documents.GUEST_BYTES_MAX, options.keptBytesMax())
-                        .call(() -> opening.apply(key.room, key.password))
+                ? Documents.asGuest(options.keptBytesMax(), () -> opening.apply(key.room, key.password))
                 : opening.apply(key.room, key.password);
     }
 

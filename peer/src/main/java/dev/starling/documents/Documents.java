@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The documents that a peer has open. Safe to use from any thread. */
@@ -26,7 +27,7 @@ public final class Documents {
     public static final String PROTOCOL = "/starling/documents/1.0.0";
 
     /** While a room is opened for a browser: how much of the store all such rooms may take. */
-    static final ScopedValue<Long> GUEST_BYTES_MAX = ScopedValue.newInstance();
+    private static final ThreadLocal<@Nullable Long> GUEST_BYTES_MAX = new ThreadLocal<>();
 
     /** The peer's, which each call of {@link #on} finds again. */
     private static final class Open implements HostProtocol {
@@ -102,10 +103,22 @@ public final class Documents {
     public OpenDocument open(String name, String secret) {
         Room room = Room.of(name, secret);
         Gossip gossip = Gossip.on(peer);
-        OptionalLong guest = GUEST_BYTES_MAX.isBound() ? OptionalLong.of(GUEST_BYTES_MAX.get()) : OptionalLong.empty();
+        Long quota = GUEST_BYTES_MAX.get();
+        OptionalLong guest = quota == null ? OptionalLong.empty() : OptionalLong.of(quota);
         return open.documents.compute(
                 room.id(),
                 (id, present) -> (present != null ? present : made(room, gossip, guest)).held(guest.isPresent()));
+    }
+
+    /** Runs the application's code that opens a room for a browser. Documents that it opens count against the quota. */
+    static <T> T asGuest(long bytesMax, Supplier<T> opening) {
+        Long outer = GUEST_BYTES_MAX.get();
+        GUEST_BYTES_MAX.set(bytesMax);
+        try {
+            return opening.get();
+        } finally {
+            GUEST_BYTES_MAX.set(outer);
+        }
     }
 
     private OpenDocument made(Room room, Gossip gossip, OptionalLong guest) {

@@ -5,9 +5,11 @@ import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,20 @@ import org.jspecify.annotations.Nullable;
  * it. A handler of a stream runs within the span of the stream.
  */
 public final class Traced implements Span {
-    private static final ScopedValue<TraceContext> CURRENT = ScopedValue.newInstance();
+    private static final ThreadLocal<@Nullable TraceContext> CURRENT = new ThreadLocal<>();
     private static final int EVENTS_MAX = 64;
+
+    /**
+     * Code that runs within a span.
+     *
+     * @param <T> the type of its result
+     * @param <X> the type of the exception that it may throw
+     */
+    @FunctionalInterface
+    public interface Operation<T, X extends Throwable> {
+        /** Runs the code on the calling thread. */
+        T call() throws X;
+    }
 
     private final Tracing tracing;
     private final TraceContext context;
@@ -44,7 +58,7 @@ public final class Traced implements Span {
 
     /** The span that this thread runs in; null where there is none. */
     public static @Nullable TraceContext current() {
-        return CURRENT.isBound() ? CURRENT.get() : null;
+        return CURRENT.get();
     }
 
     /**
@@ -72,7 +86,7 @@ public final class Traced implements Span {
     }
 
     /** Runs {@code body} within this span, which ends with it. */
-    public <T> T within(ScopedValue.CallableOp<? extends T, RuntimeException> body) {
+    public <T> T within(Operation<? extends T, RuntimeException> body) {
         try {
             return in(body);
         } catch (RuntimeException e) {
@@ -84,8 +98,36 @@ public final class Traced implements Span {
     }
 
     /** Runs {@code body} within this span, which goes on. */
-    public <T, X extends Throwable> T in(ScopedValue.CallableOp<? extends T, X> body) throws X {
-        return ScopedValue.where(CURRENT, context).call(body);
+    public <T, X extends Throwable> T in(Operation<? extends T, X> body) throws X {
+        TraceContext outer = CURRENT.get();
+        CURRENT.set(context);
+        try {
+            return body.call();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    // Releases up to c02029bb declared within and in with a ScopedValue.CallableOp, which Java 21 lacks. For programs
+    // that were compiled against them, src/build/ReleasedMethods.java adds those signatures as bridges to these two.
+
+    Object releasedWithin(Object callableOp) {
+        return within(() -> Traced.<RuntimeException>invoke(callableOp));
+    }
+
+    Object releasedIn(Object callableOp) {
+        return in(() -> Traced.<RuntimeException>invoke(callableOp));
+    }
+
+    @SuppressWarnings("unchecked") // The operation's exception passes through unchanged, whatever its type.
+    private static <X extends Throwable> Object invoke(Object callableOp) throws X {
+        try {
+            return Class.forName("java.lang.ScopedValue$CallableOp").getMethod("call").invoke(callableOp);
+        } catch (InvocationTargetException thrown) {
+            throw (X) Objects.requireNonNull(thrown.getCause());
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("ScopedValue.CallableOp cannot be called on this JDK", missing);
+        }
     }
 
     /** What others need in order to become part of this span. */

@@ -79,8 +79,12 @@ final class Witness {
         }
     }
 
-    synchronized void end() {
-        DatagramRun<Void> run = reflectors;
+    void end() {
+        DatagramRun<Void> run;
+        synchronized (this) {
+            run = reflectors;
+        }
+        // Closing waits for the socket's loop, so it happens outside the monitor.
         if (run != null) {
             run.close();
         }

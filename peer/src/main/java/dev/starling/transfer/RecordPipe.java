@@ -4,11 +4,16 @@ import dev.starling.peer.PeerException;
 import dev.starling.wormhole.transit.Records;
 import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.ByteBuffer;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Sealed records on a plain link, as magic-wormhole's programs have them. */
 final class RecordPipe implements Pipe {
     /** What those programs write, too. */
     private static final int RECORD_BYTES = 16 << 10;
+
+    /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
+    private final Lock writeLock = new ReentrantLock();
 
     private final Pipe link;
     private final Records writing;
@@ -49,12 +54,17 @@ final class RecordPipe implements Pipe {
     }
 
     @Override
-    public synchronized void write(byte[] from, int offset, int length) {
+    public void write(byte[] from, int offset, int length) {
+        writeLock.lock();
+        try {
         for (int at = 0; at < length; at += RECORD_BYTES) {
             int count = Math.min(RECORD_BYTES, length - at);
             byte[] record = new byte[Records.sealedBytes(count)];
             writing.seal(from, offset + at, count, record, 0);
             link.write(record, 0, record.length);
+        }
+        } finally {
+            writeLock.unlock();
         }
     }
 

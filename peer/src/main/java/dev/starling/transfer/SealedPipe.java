@@ -7,6 +7,8 @@ import dev.starling.wormhole.WormholeKeys;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Large records under AES-GCM on a plain link, between two Starlings. A process that has just begun moves bytes twice as fast this way as by
@@ -20,6 +22,9 @@ final class SealedPipe implements Pipe {
 
     private static final Duration SIGN_EVERY = Duration.ofSeconds(5);
     static final Duration SILENT_FOR = Duration.ofSeconds(30);
+
+    /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
+    private final Lock writeLock = new ReentrantLock();
 
     private final Carrier link;
     private final Direction writing;
@@ -122,9 +127,14 @@ final class SealedPipe implements Pipe {
     }
 
     @Override
-    public synchronized void write(byte[] from, int offset, int length) {
+    public void write(byte[] from, int offset, int length) {
+        writeLock.lock();
+        try {
         for (int at = 0; at < length; at += RECORD_BYTES_MAX) {
             link.write(record, 0, writing.seal(from, offset + at, Math.min(RECORD_BYTES_MAX, length - at), record));
+        }
+        } finally {
+            writeLock.unlock();
         }
     }
 

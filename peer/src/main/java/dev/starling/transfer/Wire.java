@@ -3,6 +3,8 @@ package dev.starling.transfer;
 import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** How the two sides of a transfer talk: a letter, a length and so many bytes, one behind the other. Several threads may write. */
 final class Wire {
@@ -45,6 +47,9 @@ final class Wire {
             return rest;
         }
     }
+
+    /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
+    private final Lock writeLock = new ReentrantLock();
 
     private final Pipe pipe;
     /** What has come and is not read yet. A message that was written at once comes here without a copy. */
@@ -102,19 +107,29 @@ final class Wire {
         return message;
     }
 
-    synchronized void write(byte kind, byte[] body) {
+    void write(byte kind, byte[] body) {
+        writeLock.lock();
+        try {
         byte[] message = ByteBuffer.allocate(HEAD_BYTES + body.length)
                 .put(kind)
                 .putInt(body.length)
                 .put(body)
                 .array();
         pipe.write(message, 0, message.length);
+        } finally {
+            writeLock.unlock();
+        }
     }
 
     /** @param message has so many bytes of the piece from {@link #SLICE_AT} on, and can be used again afterwards */
-    synchronized void writeSlice(int piece, byte[] message, int length) {
+    void writeSlice(int piece, byte[] message, int length) {
+        writeLock.lock();
+        try {
         ByteBuffer.wrap(message).put(PIECE).putInt(Integer.BYTES + length).putInt(piece);
         pipe.write(message, 0, SLICE_AT + length);
+        } finally {
+            writeLock.unlock();
+        }
     }
 
     void write(byte kind, int number, byte... more) {

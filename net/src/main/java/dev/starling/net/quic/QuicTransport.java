@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final List<QuicSocket> sockets = new ArrayList<>();
     /** Those among them that only dial. */
     private final Map<SocketProtocolFamily, QuicSocket> dialing = new EnumMap<>(SocketProtocolFamily.class);
+    /** Guards {@link #dialing}. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
+    private final Lock dialingLock = new ReentrantLock();
 
     private @Nullable QuicTls tls;
     /** With a key of its own, which is made when it is first needed. */
@@ -291,7 +295,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private QuicSocket from(QuicAddress to, boolean fromWhereWeListen) throws CannotBind {
-        synchronized (dialing) {
+        dialingLock.lock();
+        try {
             if (fromWhereWeListen) {
                 for (QuicSocket socket : open()) {
                     if (socket.reaches(to)) {
@@ -305,6 +310,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 dialing.put(to.family(), present);
             }
             return present;
+        } finally {
+            dialingLock.unlock();
         }
     }
 

@@ -35,6 +35,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,6 +56,8 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     private final AtomicInteger turns = new AtomicInteger();
     /** Every socket of this driver, from its making to its closing. */
     private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
+    /** Gains a permit for each socket that ends while the driver closes. */
+    private final Semaphore socketClosed = new Semaphore(0);
 
     private volatile boolean closing;
     private volatile boolean silent;
@@ -164,9 +167,7 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     private void forget(Channel socket) {
         sockets.remove(socket);
         if (closing) {
-            synchronized (sockets) {
-                sockets.notifyAll();
-            }
+            socketClosed.release();
         }
     }
 
@@ -430,19 +431,11 @@ public final class SocketLinks implements LinkDriver, ChannelFutureListener {
     }
 
     private void awaitSockets() {
-        boolean interrupted = false;
-        synchronized (sockets) {
-            while (!sockets.isEmpty()) {
-                try {
-                    sockets.wait();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
+        while (!sockets.isEmpty()) {
+            socketClosed.acquireUninterruptibly();
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        // Another thread may be waiting here too.
+        socketClosed.release();
     }
 
     private static void round(List<DriverLoop> all) {

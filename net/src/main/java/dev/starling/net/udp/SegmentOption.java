@@ -1,15 +1,11 @@
 package dev.starling.net.udp;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
 import dev.starling.core.Endpoint;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,22 +22,17 @@ final class SegmentOption {
     private static final int INODE_COLUMN = 9;
 
     private final MethodHandle setsockopt;
-    private final MemorySegment value = Arena.ofAuto().allocate(JAVA_INT);
-    private final int descriptor;
+    private final ByteBuffer value = ByteBuffer.allocateDirect(Integer.BYTES).order(ByteOrder.nativeOrder());
     private int bytes;
 
-    @SuppressWarnings("restricted") // asked for in of()
-    private SegmentOption(int descriptor) {
-        this.descriptor = descriptor;
-        Linker linker = Linker.nativeLinker();
-        setsockopt = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("setsockopt"),
-                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+    private SegmentOption(int descriptor) throws ReflectiveOperationException {
+        setsockopt = MethodHandles.insertArguments(
+                ForeignFunctions.setsockopt(value), 0, descriptor, SOL_UDP, UDP_SEGMENT);
     }
 
-    /** Of the socket that is bound there; empty on other systems, and without {@code --enable-native-access}. Takes up to a tenth of a second. */
+    /** Of the socket that is bound there; empty on other systems, on JDK 21, and without {@code --enable-native-access}. Takes up to a tenth of a second. */
     static Optional<SegmentOption> of(Endpoint local) {
-        if (!SegmentOption.class.getModule().isNativeAccessEnabled()) {
+        if (!ForeignFunctions.isAvailable()) {
             return Optional.empty();
         }
         String address = KernelDrops.hex(local);
@@ -60,6 +51,8 @@ final class SegmentOption {
             }
         } catch (IOException | UnsupportedOperationException notThisSystem) {
             // Each datagram is sent by itself.
+        } catch (ReflectiveOperationException changed) {
+            throw new LinkageError("the foreign function API of this JDK is not that of JDK 22", changed);
         }
         return Optional.empty();
     }
@@ -75,9 +68,9 @@ final class SegmentOption {
     /** Whether the kernel has taken it; 0 cuts nothing. */
     boolean set(int wanted) {
         if (wanted != bytes) {
-            value.set(JAVA_INT, 0, wanted);
+            value.putInt(0, wanted);
             try {
-                if ((int) setsockopt.invokeExact(descriptor, SOL_UDP, UDP_SEGMENT, value, Integer.BYTES) == 0) {
+                if ((int) setsockopt.invokeExact() == 0) {
                     bytes = wanted;
                 }
             } catch (Throwable broken) {

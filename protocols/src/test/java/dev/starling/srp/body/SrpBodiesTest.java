@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.body.SrpBodies.Parsed;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -205,7 +206,7 @@ class SrpBodiesTest {
         String json = "{" + PING + "}";
         assertRefused(BodyType.PING, "\ufeff" + json);
         for (var charset : new java.nio.charset.Charset[] {
-            StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16, StandardCharsets.UTF_32BE
+            StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16, Charset.forName("UTF-32BE")
         }) {
             assertThat(SrpBodies.parse(BodyType.PING, Bytes.wrap("{}".getBytes(charset))))
                     .isInstanceOf(Parsed.Refused.class);

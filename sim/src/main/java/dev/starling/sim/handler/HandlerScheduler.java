@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Application code that blocks, in virtual time: each piece runs on a virtual thread that the event loop resumes, exactly
+ * Application code that blocks, in virtual time: each piece runs on a thread that the event loop resumes, exactly
  * one at a time, and that gives the baton back when it waits or ends. A resumption is an event in the queue, so the order
  * is that of the simulation. Code that blocks elsewhere is found by a watchdog, which names the place.
  */
@@ -64,11 +64,11 @@ public final class HandlerScheduler {
     }
 
     /**
-     * Runs the event loop. Where there are handlers it runs on a virtual thread too: to pass the baton between two of
+     * Runs the event loop. If handlers run on virtual threads, so does the loop: to pass the baton between two of
      * them costs a fraction of waking a platform thread.
      */
     public <T> T drive(Supplier<T> loop) {
-        if (alive.isEmpty() || Thread.currentThread().isVirtual()) {
+        if (alive.isEmpty() || !SimHandler.VIRTUAL_THREADS || Thread.currentThread().isVirtual()) {
             return loop.get();
         }
         FutureTask<T> task = new FutureTask<>(loop::get);

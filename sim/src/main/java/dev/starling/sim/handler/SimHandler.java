@@ -4,11 +4,17 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One piece of application code on its virtual thread. Either the loop runs or one handler: who holds the baton runs, and
+ * One piece of application code on its own thread. Either the loop runs or one handler: who holds the baton runs, and
  * who has passed it on parks until it comes back.
  */
 public final class SimHandler {
-    private static final ScopedValue<SimHandler> CURRENT = ScopedValue.newInstance();
+    /**
+     * Whether handlers run on virtual threads. Before JDK 24 (JEP 491), a virtual thread that waits inside {@code synchronized} keeps its
+     * carrier, so a few such handlers would stop the simulation, depending on the number of cores. Platform threads are used there.
+     */
+    static final boolean VIRTUAL_THREADS = Runtime.version().feature() >= 24;
+
+    private static final ThreadLocal<@Nullable SimHandler> CURRENT = new ThreadLocal<>();
 
     private final HandlerScheduler scheduler;
     private final Thread thread;
@@ -21,24 +27,26 @@ public final class SimHandler {
 
     public SimHandler(HandlerScheduler scheduler, String name, Runnable body) {
         this.scheduler = scheduler;
-        thread = Thread.ofVirtual().name(name).unstarted(() -> live(body));
+        Thread.Builder builder = VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        thread = builder.name(name).unstarted(() -> live(body));
     }
 
     /** The handler of a scheduler whose thread asks, or null. */
     public static @Nullable SimHandler current(HandlerScheduler scheduler) {
-        SimHandler handler = CURRENT.isBound() ? CURRENT.get() : null;
+        SimHandler handler = CURRENT.get();
         return handler != null && handler.scheduler == scheduler ? handler : null;
     }
 
     /** Whether application code that may wait is asking, instead of the loop. */
     public static boolean isHandler() {
-        return CURRENT.isBound();
+        return CURRENT.get() != null;
     }
 
     @SuppressWarnings("CatchingUnchecked") // whatever the application throws fails the run
     private void live(Runnable body) {
         try {
-            ScopedValue.where(CURRENT, this).run(body);
+            CURRENT.set(this);
+            body.run();
         } catch (Abandoned end) {
             // The world is closed: the handler has unwound.
         } catch (Throwable thrown) {

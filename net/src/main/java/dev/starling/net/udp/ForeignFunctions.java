@@ -1,0 +1,74 @@
+package dev.starling.net.udp;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.Buffer;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * Links C functions through the foreign function API, which is final from JDK 22 (JEP 454). This module is compiled for Java 21, so it
+ * links by reflection. Calls through the resulting handle use no reflection.
+ */
+final class ForeignFunctions {
+    private static final int FIRST_JDK = 22;
+
+    private ForeignFunctions() {}
+
+    /** Whether the JDK has the API and this module may use it without a warning. */
+    static boolean isAvailable() {
+        try {
+            return Runtime.version().feature() >= FIRST_JDK
+                    && (Boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(ForeignFunctions.class.getModule());
+        } catch (ReflectiveOperationException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns setsockopt(2) as a handle of the type {@code (int socket, int level, int option) int}.
+     *
+     * @param value a direct buffer, whose content at the time of each call is the option's value
+     * @throws UnsupportedOperationException if the platform has no such function
+     */
+    static MethodHandle setsockopt(ByteBuffer value) throws ReflectiveOperationException {
+        Class<?> linkerType = type("Linker");
+        Class<?> segmentType = type("MemorySegment");
+        Class<?> descriptorType = type("FunctionDescriptor");
+        Object linker;
+        try {
+            linker = linkerType.getMethod("nativeLinker").invoke(null);
+        } catch (InvocationTargetException unsupported) {
+            throw new UnsupportedOperationException("this platform has no native linker", unsupported);
+        }
+        Object library = linkerType.getMethod("defaultLookup").invoke(linker);
+        Optional<?> found = (Optional<?>) type("SymbolLookup").getMethod("find", String.class).invoke(library, "setsockopt");
+        Object function = found.orElseThrow(() -> new UnsupportedOperationException("the C library has no setsockopt"));
+        Object options = Array.newInstance(type("Linker$Option"), 0);
+        MethodHandle handle = (MethodHandle) linkerType
+                .getMethod("downcallHandle", segmentType, descriptorType, options.getClass())
+                .invoke(linker, function, intFunction("JAVA_INT", "JAVA_INT", "JAVA_INT", "ADDRESS", "JAVA_INT"), options);
+        Object segment = segmentType.getMethod("ofBuffer", Buffer.class).invoke(null, value);
+        return MethodHandles.insertArguments(handle, 3, segment, value.remaining());
+    }
+
+    /** Returns the descriptor of a function that returns an int. The parameters are names of constants in {@code ValueLayout}. */
+    private static Object intFunction(String... parameters) throws ReflectiveOperationException {
+        Class<?> layoutType = type("MemoryLayout");
+        Object layouts = Array.newInstance(layoutType, parameters.length);
+        for (int i = 0; i < parameters.length; i++) {
+            Array.set(layouts, i, layout(parameters[i]));
+        }
+        return type("FunctionDescriptor").getMethod("of", layoutType, layouts.getClass()).invoke(null, layout("JAVA_INT"), layouts);
+    }
+
+    private static Object layout(String name) throws ReflectiveOperationException {
+        return type("ValueLayout").getField(name).get(null);
+    }
+
+    private static Class<?> type(String name) throws ClassNotFoundException {
+        return Class.forName("java.lang.foreign." + name);
+    }
+}
