@@ -122,7 +122,9 @@ public final class Traced implements Span {
     @SuppressWarnings("unchecked") // The operation's exception passes through unchanged, whatever its type.
     private static <X extends Throwable> Object invoke(Object callableOp) throws X {
         try {
-            return Class.forName("java.lang.ScopedValue$CallableOp").getMethod("call").invoke(callableOp);
+            return Class.forName("java.lang.ScopedValue$CallableOp")
+                    .getMethod("call")
+                    .invoke(callableOp);
         } catch (InvocationTargetException thrown) {
             throw (X) Objects.requireNonNull(thrown.getCause());
         } catch (ReflectiveOperationException missing) {

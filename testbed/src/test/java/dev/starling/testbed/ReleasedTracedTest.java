@@ -22,8 +22,9 @@ class ReleasedTracedTest {
     void the_released_signature_runs_its_operation_within_the_span(String name) throws Throwable {
         MethodHandle released = MethodHandles.publicLookup()
                 .findVirtual(Traced.class, name, MethodType.methodType(Object.class, ScopedValue.CallableOp.class));
-        Traced span = Traced.begin(Tracing.OFF, "ann", "work", SpanRecord.Kind.CLIENT);
-        ScopedValue.CallableOp<Optional<TraceContext>, IOException> current = () -> Optional.ofNullable(Traced.current());
+        Traced span = Traced.begin(Tracing.NONE, "ann", "work", SpanRecord.Kind.CLIENT);
+        ScopedValue.CallableOp<Optional<TraceContext>, IOException> current =
+                () -> Optional.ofNullable(Traced.current());
         ScopedValue.CallableOp<Object, IOException> failing = () -> {
             throw new IOException("full");
         };

@@ -6,6 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.tcp.DriverLoop;
 import dev.starling.net.tcp.Fault;
 import dev.starling.net.tcp.LinkCounts;
+import dev.starling.net.tcp.NativeAccess;
 import dev.starling.net.tcp.SocketLinks;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -79,7 +80,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private static @Nullable String problem() {
-        if (!Quic.class.getModule().isNativeAccessEnabled()) {
+        if (!NativeAccess.isEnabledFor(Quic.class)) {
             return "QUIC needs native code, which this JVM may not load; start it with --enable-native-access="
                     + (Quic.class.getModule().isNamed() ? Quic.class.getModule().getName() : "ALL-UNNAMED");
         }

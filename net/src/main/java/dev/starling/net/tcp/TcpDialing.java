@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,11 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             failed(Fault.BAD_ADDRESS, "it cannot be reached from " + own);
             return;
         }
-        begin(to, new InetSocketAddress(InetAddress.ofLiteral(own.toString()), 0));
+        try {
+            begin(to, new InetSocketAddress(InetAddress.getByAddress(own.toArray()), 0));
+        } catch (UnknownHostException impossible) {
+            throw new IllegalStateException("an IP address has 4 or 16 bytes", impossible);
+        }
     }
 
     private void begin(LinkAddress to, @Nullable InetSocketAddress from) {

@@ -120,7 +120,7 @@ enum Transport {
      * that went ahead without would make the JVM warn on stderr.
      */
     static Transport best(boolean epollWanted) {
-        boolean permitted = epollWanted && Epoll.class.getModule().isNativeAccessEnabled();
+        boolean permitted = epollWanted && NativeAccess.isEnabledFor(Epoll.class);
         return permitted && Epoll.isAvailable() ? EPOLL : NIO;
     }
 }

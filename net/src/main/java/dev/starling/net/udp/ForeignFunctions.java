@@ -1,5 +1,6 @@
 package dev.starling.net.udp;
 
+import dev.starling.net.tcp.NativeAccess;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Array;
@@ -19,12 +20,7 @@ final class ForeignFunctions {
 
     /** Whether the JDK has the API and this module may use it without a warning. */
     static boolean isAvailable() {
-        try {
-            return Runtime.version().feature() >= FIRST_JDK
-                    && (Boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(ForeignFunctions.class.getModule());
-        } catch (ReflectiveOperationException missing) {
-            return false;
-        }
+        return Runtime.version().feature() >= FIRST_JDK && NativeAccess.isEnabledFor(ForeignFunctions.class);
     }
 
     /**
@@ -44,12 +40,17 @@ final class ForeignFunctions {
             throw new UnsupportedOperationException("this platform has no native linker", unsupported);
         }
         Object library = linkerType.getMethod("defaultLookup").invoke(linker);
-        Optional<?> found = (Optional<?>) type("SymbolLookup").getMethod("find", String.class).invoke(library, "setsockopt");
+        Optional<?> found = (Optional<?>)
+                type("SymbolLookup").getMethod("find", String.class).invoke(library, "setsockopt");
         Object function = found.orElseThrow(() -> new UnsupportedOperationException("the C library has no setsockopt"));
         Object options = Array.newInstance(type("Linker$Option"), 0);
         MethodHandle handle = (MethodHandle) linkerType
                 .getMethod("downcallHandle", segmentType, descriptorType, options.getClass())
-                .invoke(linker, function, intFunction("JAVA_INT", "JAVA_INT", "JAVA_INT", "ADDRESS", "JAVA_INT"), options);
+                .invoke(
+                        linker,
+                        function,
+                        intFunction("JAVA_INT", "JAVA_INT", "JAVA_INT", "ADDRESS", "JAVA_INT"),
+                        options);
         Object segment = segmentType.getMethod("ofBuffer", Buffer.class).invoke(null, value);
         return MethodHandles.insertArguments(handle, 3, segment, value.remaining());
     }
@@ -61,7 +62,9 @@ final class ForeignFunctions {
         for (int i = 0; i < parameters.length; i++) {
             Array.set(layouts, i, layout(parameters[i]));
         }
-        return type("FunctionDescriptor").getMethod("of", layoutType, layouts.getClass()).invoke(null, layout("JAVA_INT"), layouts);
+        return type("FunctionDescriptor")
+                .getMethod("of", layoutType, layouts.getClass())
+                .invoke(null, layout("JAVA_INT"), layouts);
     }
 
     private static Object layout(String name) throws ReflectiveOperationException {

@@ -26,8 +26,8 @@ final class SegmentOption {
     private int bytes;
 
     private SegmentOption(int descriptor) throws ReflectiveOperationException {
-        setsockopt = MethodHandles.insertArguments(
-                ForeignFunctions.setsockopt(value), 0, descriptor, SOL_UDP, UDP_SEGMENT);
+        setsockopt =
+                MethodHandles.insertArguments(ForeignFunctions.setsockopt(value), 0, descriptor, SOL_UDP, UDP_SEGMENT);
     }
 
     /** Of the socket that is bound there; empty on other systems, on JDK 21, and without {@code --enable-native-access}. Takes up to a tenth of a second. */

@@ -11,7 +11,7 @@ import dev.starling.peer.PeerException;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
-import java.net.InetAddress;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -152,10 +152,11 @@ class OtherStacksTest {
                 "127.0.0.1",
                 "lo");
         Exits exits = new Exits(
-                to -> Optional.of(InetAddress.ofLiteral("192.168.1.5")),
+                to -> Optional.of(NetUtil.createInetAddressFromIpAddressString("192.168.1.5")),
                 own -> Optional.of(devices.get(own.getHostAddress())));
-        InetSocketAddress far = new InetSocketAddress(InetAddress.ofLiteral("192.0.2.7"), 4001);
-        assertThat(devices.keySet().stream().filter(own -> exits.leadsFrom(InetAddress.ofLiteral(own), far)))
+        InetSocketAddress far = new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("192.0.2.7"), 4001);
+        assertThat(devices.keySet().stream()
+                        .filter(own -> exits.leadsFrom(NetUtil.createInetAddressFromIpAddressString(own), far)))
                 .containsExactlyInAnyOrder("192.168.1.5", "192.168.1.6");
     }
 }

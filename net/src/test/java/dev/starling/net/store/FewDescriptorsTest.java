@@ -38,7 +38,7 @@ class FewDescriptorsTest {
         List<String> lines;
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            lines = out.readAllLines();
+            lines = out.lines().toList();
         }
         assertThat(process.waitFor()).as("%s", lines).isZero();
         assertThat(lines).hasSize(8);

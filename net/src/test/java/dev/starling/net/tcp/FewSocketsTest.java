@@ -50,7 +50,7 @@ class FewSocketsTest {
             assertThat(out.readLine()).isEqualTo("spins false");
             assertThat(out.readLine()).isEqualTo("no-descriptor");
             assertThat(out.readLine()).isEqualTo("dialed");
-            assertThat(out.readAllLines()).isEmpty();
+            assertThat(out.lines().toList()).isEmpty();
             assertThat(process.waitFor()).isZero();
             for (Socket socket : waiting) {
                 socket.close();

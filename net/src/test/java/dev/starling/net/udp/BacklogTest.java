@@ -40,7 +40,7 @@ class BacklogTest {
         int round = LoopOptions.DEFAULT.datagramsPerSocketAndRound();
         int waiting = 2 * round + 10;
         try (TestLoop test = new TestLoop();
-                DatagramSocket socket = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
+                DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
             for (int i = 0; i <= waiting; i++) {
                 byte[] data = {i < waiting ? CAN_WAIT : URGENT, (byte) i};
                 socket.send(new DatagramPacket(

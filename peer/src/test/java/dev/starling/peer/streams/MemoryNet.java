@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -317,8 +318,11 @@ final class MemoryNet implements AutoCloseable {
     }
 
     private static final class Point implements WaitPoint {
+        /** Not a monitor, whose waiters would each keep a carrier thread on JDK 21. */
+        private final Semaphore signals = new Semaphore(0);
+
         @Override
-        public synchronized boolean await(BooleanSupplier done, Duration timeout) {
+        public boolean await(BooleanSupplier done, Duration timeout) {
             long end = System.nanoTime() + Math.min(timeout.toNanos(), TimeUnit.DAYS.toNanos(300));
             while (!done.getAsBoolean()) {
                 long leftMs = (end - System.nanoTime()) / 1_000_000;
@@ -326,8 +330,10 @@ final class MemoryNet implements AutoCloseable {
                     return false;
                 }
                 try {
-                    // A signal between the look at the condition and this wait is noticed after 5 ms.
-                    wait(Math.min(leftMs, 5));
+                    // A signal that another waiter has taken is noticed after 5 ms.
+                    if (signals.tryAcquire(Math.min(leftMs, 5), TimeUnit.MILLISECONDS)) {
+                        signals.drainPermits();
+                    }
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return done.getAsBoolean();
@@ -337,8 +343,8 @@ final class MemoryNet implements AutoCloseable {
         }
 
         @Override
-        public synchronized void signal() {
-            notifyAll();
+        public void signal() {
+            signals.release();
         }
     }
 }

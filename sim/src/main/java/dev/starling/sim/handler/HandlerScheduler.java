@@ -68,7 +68,9 @@ public final class HandlerScheduler {
      * them costs a fraction of waking a platform thread.
      */
     public <T> T drive(Supplier<T> loop) {
-        if (alive.isEmpty() || !SimHandler.VIRTUAL_THREADS || Thread.currentThread().isVirtual()) {
+        if (alive.isEmpty()
+                || !SimHandler.VIRTUAL_THREADS
+                || Thread.currentThread().isVirtual()) {
             return loop.get();
         }
         FutureTask<T> task = new FutureTask<>(loop::get);

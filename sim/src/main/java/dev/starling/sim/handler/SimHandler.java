@@ -27,7 +27,8 @@ public final class SimHandler {
 
     public SimHandler(HandlerScheduler scheduler, String name, Runnable body) {
         this.scheduler = scheduler;
-        Thread.Builder builder = VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        Thread.Builder builder =
+                VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
         thread = builder.name(name).unstarted(() -> live(body));
     }
 

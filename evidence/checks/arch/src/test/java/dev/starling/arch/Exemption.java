@@ -18,6 +18,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "ends a run whose handler waits for something real; no other outcome depends on it"),
             new Exemption(
+                    "sim.handler.SimHandler",
+                    Forbidden.EXECUTORS,
+                    "before JDK 24 handlers run on platform threads, still exactly one at a time"),
+            new Exemption(
                     "cli.Training",
                     Forbidden.EXECUTORS,
                     "plays several commands at once for the launcher, in place of several processes"),

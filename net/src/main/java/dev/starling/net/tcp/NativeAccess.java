@@ -1,0 +1,15 @@
+package dev.starling.net.tcp;
+
+/** Tells whether {@code --enable-native-access} covers a module. */
+public final class NativeAccess {
+    private NativeAccess() {}
+
+    /** Asks by reflection, because {@code Module.isNativeAccessEnabled} is a preview API in Java 21. */
+    public static boolean isEnabledFor(Class<?> type) {
+        try {
+            return (Boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(type.getModule());
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("this JDK has no Module.isNativeAccessEnabled", missing);
+        }
+    }
+}
