@@ -7,6 +7,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
@@ -79,7 +80,7 @@ final class Fellows {
     }
 
     /** Gets a piece from a fellow; whether it is right is for the caller to see. */
-    byte[] fetch(PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
+    byte[] fetch(ThisMachine machine, PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
         List<Multiaddr> whole = addresses.stream()
                 .map(address ->
                         address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
@@ -87,7 +88,8 @@ final class Fellows {
         if (whole.isEmpty()) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has told no address");
         }
-        Connection connection = DirectWay.after(peer, peer.connect(whole, CONNECTED_WITHIN), DirectWay.WITHIN)
+        Connection first = machine.connect(ProtocolHost.of(peer), from, whole, CONNECTED_WITHIN);
+        Connection connection = DirectWay.after(peer, first, DirectWay.WITHIN)
                 .orElseThrow(
                         () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay"));
         try (Stream stream = connection.open(PROTOCOL)) {

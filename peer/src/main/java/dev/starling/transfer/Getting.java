@@ -138,6 +138,56 @@ public final class Getting implements AutoCloseable {
         return told;
     }
 
+    /**
+     * As {@link #offered()}, but gives up when the time is over.
+     *
+     * @throws PeerException with TIMEOUT if no offer has come in time; this transfer is then closed
+     */
+    public Offered offered(Duration timeout) {
+        return within(timeout, "the sender's offer has not come", this::offered);
+    }
+
+    /**
+     * As {@link #take(Store)}, but gives up when the time for the whole transfer is over. A call to the store or to a callback that is
+     * under way is not interrupted.
+     *
+     * @throws PeerException with TIMEOUT if it has not arrived in time; this transfer is then closed, and if the offer is resumable, the
+     *     next attempt continues from what has arrived
+     */
+    public String take(Store store, Duration timeout) {
+        return within(timeout, "the transfer has not finished", () -> take(store));
+    }
+
+    /** The work runs on another thread, because some of its waits, such as a dial, outlast {@link #close}. */
+    private <T> T within(Duration timeout, String problem, Supplier<T> work) {
+        Pending<Supplier<T>> outcome = host.pending();
+        host.apart("getting within a timeout", () -> {
+            try {
+                T value = work.get();
+                outcome.complete(() -> value);
+            } catch (RuntimeException failure) {
+                outcome.complete(() -> {
+                    throw failure;
+                });
+            }
+        });
+        Optional<Supplier<T>> done = Optional.empty();
+        try {
+            done = outcome.await(timeout);
+        } finally {
+            if (done.isEmpty()) {
+                close();
+            }
+        }
+        // The work gets a moment to close the store's files, so that the caller can resume at once.
+        if (done.isEmpty()) {
+            outcome.await(BETWEEN);
+        }
+        return done.orElseThrow(() -> new PeerException(
+                        PeerException.Code.TIMEOUT, problem + " within " + timeout.toMillis() + " ms"))
+                .get();
+    }
+
     /** Does not want it; the sender's person is told. */
     public void refuse(String reason) {
         meeting.say(Offer.refused(reason));
@@ -287,7 +337,7 @@ public final class Getting implements AutoCloseable {
         taking = made;
         Pipe pipe = first(transit, met, partner);
         // Whether no libp2p stream can reach the sender.
-        boolean onlyByCode = partner.addresses().isEmpty() || pipe.way().startsWith(Transit.BY_RELAY);
+        boolean onlyByCode = !isReachableByLibp2p(partner) || pipe.way().startsWith(Transit.BY_RELAY);
         boolean calledUs = !transit.hasReached();
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
@@ -313,6 +363,12 @@ public final class Getting implements AutoCloseable {
         }
     }
 
+    private boolean isReachableByLibp2p(Partner partner) {
+        return !partner.addresses().isEmpty()
+                || transfers.peer().connections().stream()
+                        .anyMatch(one -> one.remote().equals(partner.peer()));
+    }
+
     /** What an attempt to reach the sender has come to: a way, or why there is none. */
     private record Attempt(Optional<Pipe> pipe, Optional<PeerException> failed) {}
 
@@ -320,7 +376,7 @@ public final class Getting implements AutoCloseable {
     private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
         Letters<Attempt> attempts = new Letters<>(host);
         AtomicBoolean settled = new AtomicBoolean();
-        boolean byLibp2p = !partner.addresses().isEmpty();
+        boolean byLibp2p = isReachableByLibp2p(partner);
         attempt(
                 attempts,
                 settled,
@@ -381,7 +437,8 @@ public final class Getting implements AutoCloseable {
     }
 
     private Pipe stream(Partner partner, Duration within) {
-        Connection first = transfers.peer().connect(partner.addresses(), within);
+        Connection first =
+                ThisMachine.meetingAt(options.server()).connect(host, partner.peer(), partner.addresses(), within);
         if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= LITTLE_BYTES) {
             return new StreamPipe(first.open(Transfers.PROTOCOL));
         }

@@ -57,12 +57,12 @@ final class RecordPipe implements Pipe {
     public void write(byte[] from, int offset, int length) {
         writeLock.lock();
         try {
-        for (int at = 0; at < length; at += RECORD_BYTES) {
-            int count = Math.min(RECORD_BYTES, length - at);
-            byte[] record = new byte[Records.sealedBytes(count)];
-            writing.seal(from, offset + at, count, record, 0);
-            link.write(record, 0, record.length);
-        }
+            for (int at = 0; at < length; at += RECORD_BYTES) {
+                int count = Math.min(RECORD_BYTES, length - at);
+                byte[] record = new byte[Records.sealedBytes(count)];
+                writing.seal(from, offset + at, count, record, 0);
+                link.write(record, 0, record.length);
+            }
         } finally {
             writeLock.unlock();
         }

@@ -130,9 +130,9 @@ final class SealedPipe implements Pipe {
     public void write(byte[] from, int offset, int length) {
         writeLock.lock();
         try {
-        for (int at = 0; at < length; at += RECORD_BYTES_MAX) {
-            link.write(record, 0, writing.seal(from, offset + at, Math.min(RECORD_BYTES_MAX, length - at), record));
-        }
+            for (int at = 0; at < length; at += RECORD_BYTES_MAX) {
+                link.write(record, 0, writing.seal(from, offset + at, Math.min(RECORD_BYTES_MAX, length - at), record));
+            }
         } finally {
             writeLock.unlock();
         }

@@ -236,6 +236,24 @@ public final class Sending implements AutoCloseable {
     }
 
     /**
+     * As {@link #code()}, but waits at most so long. The transfer continues after a timeout.
+     *
+     * @return the code, or empty if the time ends first
+     */
+    public Optional<Code> code(Duration timeout) {
+        return code.await(timeout);
+    }
+
+    /**
+     * As {@link #await()}, but waits at most so long. The transfer continues after a timeout; {@link #close} ends it.
+     *
+     * @return false if the time ends first
+     */
+    public boolean await(Duration timeout) {
+        return end.await(timeout).isPresent();
+    }
+
+    /**
      * Waits until all receivers have everything.
      *
      * @throws PeerException where it does not come to that

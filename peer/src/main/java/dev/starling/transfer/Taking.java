@@ -226,8 +226,7 @@ final class Taking {
         PeerId from = PeerId.of(peer);
         host.apart("a piece from a fellow", () -> {
             try {
-                byte[] content =
-                        fellows.fetch(from, machine.allowed(addresses), held.id(), wanted, listing.bytesOf(wanted));
+                byte[] content = fellows.fetch(machine, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
                     arrived(wire, listing, part, held, wanted);

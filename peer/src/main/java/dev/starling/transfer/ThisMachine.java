@@ -2,7 +2,14 @@ package dev.starling.transfer;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -14,6 +21,11 @@ import java.util.Objects;
  * @param open whether the user has named a mailbox server on this machine, so that the other side may well be here
  */
 record ThisMachine(boolean open) {
+    /** The other side's own address is unknown, so its addresses are checked as if a peer at one of these had supplied them. */
+    private static final IpAddress LOCAL_NETWORK = IpAddress.parse("192.168.0.1");
+
+    private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
+
     static ThisMachine meetingAt(URI server) {
         return new ThisMachine(isIt(Objects.requireNonNullElse(server.getHost(), "")));
     }
@@ -29,6 +41,25 @@ record ThisMachine(boolean open) {
 
     List<Multiaddr> allowed(List<Multiaddr> addresses) {
         return addresses.stream().filter(address -> !refuses(address)).toList();
+    }
+
+    /** Connects to a peer at addresses that the other side has supplied. The host checks them after it has resolved DNS names. */
+    Connection connect(ProtocolHost host, PeerId peer, List<Multiaddr> addresses, Duration timeout) {
+        Pending<Connection> result = host.pending();
+        host.connectUntrusted(peer, addresses, open ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                result.complete(connection);
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                result.fail(why);
+            }
+        });
+        // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
+        return result.await(timeout.plusSeconds(2))
+                .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer));
     }
 
     private static boolean isIt(String host) {

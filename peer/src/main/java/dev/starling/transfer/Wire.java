@@ -110,12 +110,12 @@ final class Wire {
     void write(byte kind, byte[] body) {
         writeLock.lock();
         try {
-        byte[] message = ByteBuffer.allocate(HEAD_BYTES + body.length)
-                .put(kind)
-                .putInt(body.length)
-                .put(body)
-                .array();
-        pipe.write(message, 0, message.length);
+            byte[] message = ByteBuffer.allocate(HEAD_BYTES + body.length)
+                    .put(kind)
+                    .putInt(body.length)
+                    .put(body)
+                    .array();
+            pipe.write(message, 0, message.length);
         } finally {
             writeLock.unlock();
         }
@@ -125,8 +125,8 @@ final class Wire {
     void writeSlice(int piece, byte[] message, int length) {
         writeLock.lock();
         try {
-        ByteBuffer.wrap(message).put(PIECE).putInt(Integer.BYTES + length).putInt(piece);
-        pipe.write(message, 0, SLICE_AT + length);
+            ByteBuffer.wrap(message).put(PIECE).putInt(Integer.BYTES + length).putInt(piece);
+            pipe.write(message, 0, SLICE_AT + length);
         } finally {
             writeLock.unlock();
         }

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
@@ -526,6 +527,61 @@ class TransfersTest {
                                         .relay(Optional.of(new Hints.Place(host, 4001))));
                 Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
             assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("is this machine");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "::1"})
+    void a_dns_name_of_the_sender_does_not_lead_to_the_receivers_own_machine(String loopback) {
+        world.names().address("relay.example", IpAddress.parse(loopback));
+        Peer receiver = open();
+        // A sender names its bootstrap peers as relays.
+        String relay = "/dns/relay.example/tcp/4001/p2p/" + world.newIdentity().peerId();
+        world.nextNat(NatKind.SYM);
+        Peer sender = world.peer(
+                options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(relay));
+        try (Sending sending = Transfers.on(sender).send(new Film(), options -> set(options.listens(false)));
+                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
+            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("no way to the other side");
+            assertThat(receiver.status().counters()).containsEntry("host.untrusted-address-rejected", 1L);
+        }
+    }
+
+    @Test
+    void a_sending_continues_after_its_waits_have_timed_out() {
+        try (Sending sending = Transfers.on(open()).send("hello", TransfersTest::set)) {
+            assertThat(sending.code(Duration.ofMillis(1))).isEmpty();
+            Code code = sending.code(Duration.ofSeconds(10)).orElseThrow();
+            assertThat(sending.await(Duration.ofSeconds(10))).isFalse();
+            try (Getting getting = Transfers.on(open()).get(code, TransfersTest::set)) {
+                assertThat(getting.offered(Duration.ofSeconds(10))).isEqualTo(new Offered.Text("hello"));
+                assertThat(sending.await(Duration.ofSeconds(10))).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void waiting_for_an_absent_sender_ends_with_the_timeout() {
+        try (Getting getting = Transfers.on(open()).get(new Code("7-absent-sender"), TransfersTest::set)) {
+            assertThatThrownBy(() -> getting.offered(Duration.ofSeconds(5)))
+                    .isInstanceOfSatisfying(
+                            PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.TIMEOUT));
+            assertThat(world.elapsed()).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(6));
+        }
+    }
+
+    @Test
+    void a_slow_transfer_ends_with_the_timeout() {
+        world.bandwidth(1_000_000, 1 << 20);
+        Disk disk = new Disk();
+        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
+                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
+            getting.offered();
+            Duration began = world.elapsed();
+            assertThatThrownBy(() -> getting.take(disk, Duration.ofSeconds(2)))
+                    .hasMessage("the transfer has not finished within 2000 ms");
+            assertThat(world.elapsed().minus(began)).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
+            assertThat(disk.finished).isFalse();
         }
     }
 }
