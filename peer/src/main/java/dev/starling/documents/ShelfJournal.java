@@ -11,11 +11,12 @@ import java.util.List;
  *
  * <p>Format 1 stored a snapshot as the shelf's whole piece and later updates as its records. Those are always read. New updates go to the
  * shelf's own journal, and the next snapshot removes the format 1 data. A {@link Shelf} without a journal, such as an
- * application's own, keeps using its records and its whole piece, which holds at most {@link Shelf#WHOLE_BYTES_MAX} bytes.
+ * application's own, keeps using its records and its whole piece, which holds at most {@link Shelf#WHOLE_BYTES_MAX} bytes;
+ * {@link OverflowJournal} continues on further shelves.
  */
 final class ShelfJournal implements Journal {
     /** A shelf evicts its oldest records when it is full, so a snapshot is taken well before that. */
-    private static final int RECORD_BYTES_TOTAL_MAX = 3 << 20;
+    static final int RECORD_BYTES_TOTAL_MAX = 3 << 20;
     /** An estimate of what a shelf needs for each record beside its content. */
     private static final int RECORD_OVERHEAD_BYTES = 64;
 
@@ -29,10 +30,15 @@ final class ShelfJournal implements Journal {
         recordBytes = size(records);
     }
 
-    private static long size(List<Bytes> records) {
+    static long size(List<Bytes> records) {
         return records.stream()
                 .mapToLong(record -> record.length() + RECORD_OVERHEAD_BYTES)
                 .sum();
+    }
+
+    /** Returns the size of the shelf's whole piece and records. */
+    long shelfBytes() {
+        return shelf.whole().length() + recordBytes;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shelves of a peer's documents. Those that only browsers have opened are guests: they stand in a list, which outlasts the peer, and
@@ -40,6 +41,9 @@ final class Shelves {
     private static final class Use {
         /** What all guests may take; empty for a document of the peer's own. */
         OptionalLong bytesMax = OptionalLong.empty();
+
+        @Nullable
+        Journal journal;
     }
 
     private final PeerStore store;
@@ -81,9 +85,10 @@ final class Shelves {
         synchronized (this) {
             used.put(name, use);
         }
-        Journal journal = new ShelfJournal(store.shelf(name));
+        Journal journal = journal(name);
         boolean empty = journal.isEmpty();
         synchronized (this) {
+            use.journal = journal;
             if (bytesMax.isEmpty()) {
                 adopt(name);
             } else if (empty || guests.containsKey(name)) {
@@ -92,6 +97,11 @@ final class Shelves {
             }
         }
         return journal;
+    }
+
+    private Journal journal(String name) {
+        Shelf shelf = store.shelf(name);
+        return shelf instanceof Journal.Source ? new ShelfJournal(shelf) : new OverflowJournal(store, name);
     }
 
     /** The peer's own program has opened it: it is a guest no longer. */
@@ -149,7 +159,7 @@ final class Shelves {
         }
         for (int i = 0; guestBytes + more > bytesMax; i++) {
             String name = old.get(i).getKey();
-            new ShelfJournal(store.shelf(name)).replace(Bytes.EMPTY);
+            journal(name).replace(Bytes.EMPTY);
             store.putAway(name);
             guests.remove(name);
             guestBytes -= old.get(i).getValue().bytes;
@@ -168,7 +178,10 @@ final class Shelves {
     }
 
     synchronized void close(String name) {
-        used.remove(name);
+        Use use = used.remove(name);
+        if (use != null && use.journal instanceof OverflowJournal overflow) {
+            overflow.close();
+        }
         visited(name);
         store.putAway(name);
     }

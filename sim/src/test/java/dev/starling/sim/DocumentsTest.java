@@ -277,20 +277,24 @@ class DocumentsTest {
     }
 
     @Test
-    void a_document_that_is_too_long_for_the_store_says_so_once_and_is_kept_again_when_it_is_shorter() {
+    void a_document_that_is_larger_than_a_shelf_is_stored_and_shrinks_again() {
         List<String> said = new ArrayList<>();
         MemoryStore store = new MemoryStore();
         Peer peer = world.peer(options -> options.srp(false).store(store));
         OpenDocument ann = Documents.on(peer).onProblem(said::add).open("plan", "secret");
         write(ann, "x".repeat(Shelf.WHOLE_BYTES_MAX));
         write(ann, "end");
-        assertThat(ann.keep(SOON)).isFalse();
-        assertThat(said).singleElement().asString().contains("\"plan\"", "16 MiB", "is lost");
-        ann.edit(open -> open.text("t").delete(0, Shelf.WHOLE_BYTES_MAX));
         assertThat(ann.keep(SOON)).isTrue();
-        assertThat(said).hasSize(2).last().asString().contains("is kept again");
+
+        peer = world.restart(world.crash(peer));
+        ann = Documents.on(peer).onProblem(said::add).open("plan", "secret");
+        assertThat(text(ann).length()).isEqualTo(Shelf.WHOLE_BYTES_MAX + 3);
+        ann.edit(open -> open.text("t").delete(0, Shelf.WHOLE_BYTES_MAX));
+        ann.close();
+
         assertThat(text(Documents.on(world.restart(world.crash(peer))).open("plan", "secret")))
                 .isEqualTo("end");
+        assertThat(said).isEmpty();
     }
 
     /** Members of a group that have the same document, and no streams. */

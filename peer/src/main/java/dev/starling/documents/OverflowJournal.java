@@ -1,0 +1,136 @@
+package dev.starling.documents;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.Shelf;
+import dev.starling.peer.journal.Journal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The journal of a document in a store whose shelves have size limits, such as an application's own. Not thread-safe.
+ *
+ * <p>A small document stays on its own shelf. Once its snapshot might not fit there, further updates become the records of numbered overflow
+ * shelves, which are read up to the first empty one. A snapshot that fits again makes them obsolete. They are emptied only after it is
+ * durable; if that is never seen, their updates are applied again at the next load, which changes nothing.
+ */
+final class OverflowJournal implements Journal {
+    /** A snapshot can be larger than the updates that it replaces, so this leaves a wide margin. */
+    private static final int SNAPSHOT_BYTES_MAX = Shelf.WHOLE_BYTES_MAX / 2;
+
+    private static final String PREFIX = "ovf-";
+    private static final int HASH_CHARS = 28;
+
+    private static final class Overflow {
+        final String name;
+        final Shelf shelf;
+        final List<Bytes> records;
+        long bytes;
+
+        Overflow(String name, Shelf shelf) {
+            this.name = name;
+            this.shelf = shelf;
+            records = new ArrayList<>(shelf.records());
+            bytes = ShelfJournal.size(records);
+        }
+    }
+
+    private final PeerStore store;
+    private final String name;
+    private final ShelfJournal first;
+    private final List<Overflow> overflows = new ArrayList<>();
+    /** Present while the overflow shelves are obsolete; true once the snapshot that replaces them is durable. */
+    private @Nullable AtomicBoolean replaced;
+
+    OverflowJournal(PeerStore store, String name) {
+        this.store = store;
+        this.name = name;
+        first = new ShelfJournal(store.shelf(name));
+        Overflow next = openNext();
+        for (; !next.records.isEmpty(); next = openNext()) {
+            overflows.add(next);
+        }
+        store.putAway(next.name);
+    }
+
+    private Overflow openNext() {
+        byte[] hash = Hashes.sha256(Bytes.utf8(name + "/" + overflows.size()).shared());
+        String next = PREFIX + Bytes.wrap(hash).hex().substring(0, HASH_CHARS);
+        return new Overflow(next, store.shelf(next));
+    }
+
+    @Override
+    public List<Bytes> entries() {
+        List<Bytes> all = new ArrayList<>(first.entries());
+        all.addAll(UpdateRecords.join(
+                overflows.stream().flatMap(one -> one.records.stream()).toList()));
+        return all;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return first.isEmpty() && overflows.isEmpty();
+    }
+
+    @Override
+    public boolean append(Bytes entry) {
+        removeObsolete();
+        if (overflows.isEmpty() || replaced != null) {
+            if (first.append(entry)) {
+                return true;
+            }
+            if (first.shelfBytes() + entry.length() <= SNAPSHOT_BYTES_MAX) {
+                return false;
+            }
+        }
+        replaced = null;
+        UpdateRecords.split(entry).forEach(this::add);
+        return true;
+    }
+
+    private void add(Bytes record) {
+        long bytes = ShelfJournal.size(List.of(record));
+        while (overflows.isEmpty() || overflows.getLast().bytes + bytes > ShelfJournal.RECORD_BYTES_TOTAL_MAX) {
+            overflows.add(openNext());
+        }
+        Overflow last = overflows.getLast();
+        last.shelf.add(record);
+        last.records.add(record);
+        last.bytes += bytes;
+    }
+
+    @Override
+    public boolean replace(Bytes entry) {
+        if (!first.replace(entry)) {
+            return false;
+        }
+        if (!overflows.isEmpty()) {
+            AtomicBoolean durable = new AtomicBoolean(entry.isEmpty());
+            replaced = durable;
+            store.whenDurable(written -> durable.compareAndSet(false, written));
+            removeObsolete();
+        }
+        return true;
+    }
+
+    private void removeObsolete() {
+        if (replaced == null || !replaced.get()) {
+            return;
+        }
+        replaced = null;
+        while (!overflows.isEmpty()) {
+            Overflow last = overflows.removeLast();
+            last.records.forEach(last.shelf::remove);
+            store.putAway(last.name);
+        }
+    }
+
+    /** Releases the overflow shelves. The caller releases the document's own. */
+    void close() {
+        removeObsolete();
+        overflows.forEach(one -> store.putAway(one.name));
+    }
+}
