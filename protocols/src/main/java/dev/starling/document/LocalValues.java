@@ -54,7 +54,7 @@ final class LocalValues {
             return value;
         }
         requireJson(value);
-        return Json.parse(Json.write(value));
+        return Values.of(Json.parse(Json.write(value)));
     }
 
     static Map<String, @Nullable Object> formats(Map<String, ?> given) {

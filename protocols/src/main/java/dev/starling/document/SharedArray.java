@@ -60,6 +60,7 @@ public final class SharedArray extends SharedType {
         }
     }
 
+    /** Returns a snapshot, which the caller may change without affecting the document. Lists and maps within it are unmodifiable. */
     public List<@Nullable Object> toList() {
         return ListEdit.values(node);
     }

@@ -60,6 +60,7 @@ public final class SharedMap extends SharedType {
         return toMap().size();
     }
 
+    /** Returns a snapshot, which the caller may change without affecting the document. Lists and maps within it are unmodifiable. */
     public Map<String, @Nullable Object> toMap() {
         return ListEdit.entries(node);
     }

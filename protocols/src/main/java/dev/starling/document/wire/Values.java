@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,12 +63,27 @@ public final class Values {
                 default -> {}
             }
         }
-        return Json.parse(text);
+        return unmodifiable(Json.parse(text));
+    }
+
+    /** Documents hand out the values that they store. Changing one would alter this copy, and its snapshots, without an update. */
+    private static @Nullable Object unmodifiable(@Nullable Object parsed) {
+        if (parsed instanceof List<?> list) {
+            List<@Nullable Object> all = new ArrayList<>(list.size());
+            list.forEach(each -> all.add(unmodifiable(each)));
+            return Collections.unmodifiableList(all);
+        }
+        if (parsed instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> all = new LinkedHashMap<>();
+            map.forEach((key, each) -> all.put(String.valueOf(key), unmodifiable(each)));
+            return CompactMap.of(all);
+        }
+        return parsed;
     }
 
     /**
      * Converts a value to the form that every copy of a document will have. Numbers become Long or Double, byte arrays become
-     * {@link Bytes}, lists and maps are copied, and an unpaired surrogate becomes U+FFFD because UTF-8 cannot carry it.
+     * {@link Bytes}, lists and maps become unmodifiable copies, and an unpaired surrogate becomes U+FFFD because UTF-8 cannot carry it.
      *
      * @throws IllegalArgumentException if the value has an unsupported type, or is a number that the wire format cannot carry exactly
      */
@@ -94,7 +110,7 @@ public final class Values {
                 for (Object each : list) {
                     all.add(of(each, depth + 1));
                 }
-                yield all;
+                yield Collections.unmodifiableList(all);
             }
             case Map<?, ?> map -> {
                 Map<String, @Nullable Object> all = new LinkedHashMap<>();
@@ -106,7 +122,7 @@ public final class Values {
                     }
                     all.put(name, of(value, depth + 1));
                 });
-                yield ordered(all);
+                yield CompactMap.of(ordered(all));
             }
             default ->
                 throw new IllegalArgumentException("a " + given.getClass().getSimpleName()
@@ -283,7 +299,7 @@ public final class Values {
                 for (int i = 0; i < size; i++) {
                     map.put(in.string(), read(in, depth + 1));
                 }
-                yield ordered(map);
+                yield CompactMap.of(ordered(map));
             }
             case 117 -> {
                 int size = in.count();
@@ -291,7 +307,7 @@ public final class Values {
                 for (int i = 0; i < size; i++) {
                     list.add(read(in, depth + 1));
                 }
-                yield list;
+                yield Collections.unmodifiableList(list);
             }
             case 116 -> Bytes.wrap(in.block());
             default -> throw new MalformedUpdate("a value of the unknown kind " + tag);
