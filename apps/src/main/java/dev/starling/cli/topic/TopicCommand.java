@@ -116,7 +116,8 @@ public final class TopicCommand extends CliCommand {
                 begun.await(FOR_EVER);
                 print(session, () -> print(message, console));
             });
-            try {
+            SuspensionWatch watch = new SuspensionWatch(session.world(), System::currentTimeMillis, console::note);
+            try (watch) {
                 begin(session, topic, console);
                 begun.complete(true);
                 LineFeed feed = new LineFeed(session, topic, settings.timeout(), console::note);
