@@ -47,7 +47,8 @@ select_profile() { # select_profile ARGUMENT…
     'testbed '*) use general standard testbed native-curves ;;
     'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
     'seed '* | 'subscribe '* | 'tracker '*) use general standard server native-curves ;;
-    'topic '* | 'chat '* | 'provide '*) use general standard server ciphers native-curves ;;
+    'chat '*) use general standard server chat ciphers native-curves ;;
+    'topic '* | 'provide '*) use general standard server ciphers native-curves ;;
     'cursors '*) use general standard short server cursors native-curves ;;
     'interop '* | 'bench '*) use general standard benchmark native-curves ;;
     *) use general standard short native-curves ;;

@@ -114,13 +114,15 @@ public final class ChatCommand extends CliCommand {
         String from = name();
         String key = secret(roomName);
         ChatFiles.Settings transfers = transfers();
+        HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
             try (OpenDocument document = Documents.on(session.peer())
                             .onProblem(console::note)
                             .open(roomName, key);
                     ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
-                ChatRoom chat = new ChatRoom(document, from);
+                ChatRoom chat = new ChatRoom(document, from, session.peer().peerId());
+                files.forwardFor(chat);
                 boolean obeys = commands || shell().worlds().isTyped();
                 join(session, document, from, !key.equals(roomName), console);
                 if (obeys) {
@@ -129,6 +131,7 @@ public final class ChatCommand extends CliCommand {
                 Conversation talk = new Conversation(shell(), console, roomName, chat, files, obeys);
                 talk.print();
                 document.onChange(byOthers -> {
+                    heap.check();
                     if (document.peers() > 0) {
                         metOthers = true;
                     }

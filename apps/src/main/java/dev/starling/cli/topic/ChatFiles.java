@@ -13,6 +13,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.peer.HostSession;
 import dev.starling.cli.topic.ChatRoom.Offer;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,6 +70,7 @@ final class ChatFiles implements AutoCloseable {
     private final List<Pending<Boolean>> taking = new ArrayList<>();
     private final Set<Offer> underWay = new CopyOnWriteArraySet<>();
     private @Nullable Door door;
+    private volatile @Nullable MemberDialer dialer;
     private volatile boolean closed;
 
     ChatFiles(Shell shell, Console console, HostSession session, Settings settings) {
@@ -76,6 +79,11 @@ final class ChatFiles implements AutoCloseable {
         this.session = session;
         this.settings = settings;
         host = ProtocolHost.of(session.peer());
+    }
+
+    /** Lets this peer carry files between the room's members, and reach senders through them. Called once, before any transfer. */
+    void forwardFor(ChatRoom room) {
+        dialer = new MemberDialer(session.peer(), RoomTunnels.on(session.peer(), room::isMember));
     }
 
     /** Empty for what is no address of a mailbox server. */
@@ -181,9 +189,8 @@ final class ChatFiles implements AutoCloseable {
                 .filter(any -> Code.isValid(offer.code()))
                 .orElseThrow(() -> new CommandFailed(
                         "the code or the server of " + TerminalText.inline(offer.name()) + " is none"));
-        if (isForeignLoopback(server)) {
-            throw new CommandFailed(TerminalText.inline(offer.name() + " is given at " + server)
-                    + ", which is this machine, and nobody of the room is here; ask him to send it again");
+        if (offer.peer().isEmpty()) {
+            refuseForeignLoopback(offer, server);
         }
         if (!underWay.add(offer)) {
             console.note(TerminalText.inline(offer.name()) + " is on its way already");
@@ -206,26 +213,48 @@ final class ChatFiles implements AutoCloseable {
     }
 
     private void fetch(Offer offer, URI webSocket) {
-        Optional<PeerId> sender = offer.peer().filter(peer -> !isLoopback(webSocket) && connects(peer));
-        URI server = sender.map(peer -> TextStreams.url(peer, MAILBOX_PROTOCOL)).orElse(webSocket);
+        Optional<Connection> sender = offer.peer().flatMap(this::connect);
+        boolean isHere =
+                isLoopback(webSocket) && sender.filter(ChatFiles::isLoopback).isPresent();
+        URI server = sender.filter(any -> !isHere)
+                .map(connection -> TextStreams.url(connection.remote(), MAILBOX_PROTOCOL))
+                .orElse(webSocket);
+        if (sender.isEmpty()) {
+            refuseForeignLoopback(offer, webSocket);
+        }
         try (Getting getting =
                 Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options))) {
             save(getting, offer, offered(getting, server));
         }
     }
 
-    private boolean connects(PeerId sender) {
+    private void refuseForeignLoopback(Offer offer, URI server) {
+        if (isForeignLoopback(server)) {
+            throw new CommandFailed(TerminalText.inline(offer.name() + " is given at " + server)
+                    + ", which is this machine, and nobody of the room is here; ask him to send it again");
+        }
+    }
+
+    private Optional<Connection> connect(PeerId sender) {
         if (sender.equals(session.peer().peerId())) {
-            return false;
+            return Optional.empty();
         }
-        try {
-            return session.peer().connect(sender, settings.patience).isOpen();
-        } catch (PeerException unreachable) {
+        Optional<Connection> connection = Objects.requireNonNull(dialer).connect(sender, settings.patience);
+        if (connection.isEmpty()) {
             console.note(
-                    "there is no connection to the sender, so its local address is tried; if that fails, the sender has left"
-                            + " or you both need the same --bootstrap of a 'starling seed --relay'");
-            return false;
+                    "there is no connection to the sender, neither direct nor through other members of the room, so its local"
+                            + " address is tried; if that fails, the sender has probably left");
         }
+        return connection;
+    }
+
+    private static boolean isLoopback(Connection connection) {
+        return !connection.relayed()
+                && connection
+                        .remoteAddress()
+                        .endpoint()
+                        .filter(at -> at.ip().isLoopback())
+                        .isPresent();
     }
 
     private boolean isLoopback(URI server) {
@@ -246,17 +275,16 @@ final class ChatFiles implements AutoCloseable {
     }
 
     private Offered.Files offered(Getting getting, URI server) {
-        Pending<Offered> offered = host.pending();
-        host.apart("waiting for who gives", () -> {
-            try {
-                offered.complete(getting.offered());
-            } catch (PeerException why) {
-                offered.fail(why);
+        Offered answer;
+        try {
+            answer = getting.offered(settings.patience);
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.TIMEOUT) {
+                throw e;
             }
-        });
-        Offered answer = offered.await(settings.patience)
-                .orElseThrow(() -> new CommandFailed("who gives it has not answered at " + server + " within "
-                        + Durations.text(settings.patience) + "; ask him to send it again"));
+            throw new CommandFailed("who gives it has not answered at " + server + " within "
+                    + Durations.text(settings.patience) + "; ask him to send it again");
+        }
         if (answer instanceof Offered.Files files) {
             return files;
         }

@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What was said in a room: a history in a shared document, so that whoever comes later has it, too, and what was written alone joins it. */
@@ -34,12 +36,31 @@ final class ChatRoom {
     private final Presence presence;
     private final String name;
 
-    /** Everything that is there already is unread. */
-    ChatRoom(OpenDocument document, String name) {
+    private volatile Set<PeerId> members = Set.of();
+
+    /**
+     * Everything that is there already is unread.
+     *
+     * @param self shown to the others, who then forward this peer's {@link RoomTunnels tunnels}
+     */
+    ChatRoom(OpenDocument document, String name, PeerId self) {
         this.name = name;
         history = document.history("chat");
         presence = document.presence();
-        presence.show(Map.of("user", Map.of("name", name), "terminal", true));
+        presence.show(Map.of("user", Map.of("name", name), "terminal", true, "peer", self.toString()));
+        presence.onChange(this::updateMembers);
+        updateMembers();
+    }
+
+    private synchronized void updateMembers() {
+        members = presence.everybody().values().stream()
+                .flatMap(state -> peerId(state.get("peer")).stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whether the peer is shown in the room's presence, which only a holder of the room's secret can do. Does not block. */
+    boolean isMember(PeerId peer) {
+        return members.contains(peer);
     }
 
     /** What others have said since the last time; what they have put there that is no line is passed over. */

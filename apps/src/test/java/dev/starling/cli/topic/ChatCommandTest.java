@@ -114,7 +114,7 @@ class ChatCommandTest {
                             world.peer(options -> options.srp(false).bootstrap(at)))
                     .open("kitchen", "kitchen");
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
-            ChatRoom room = new ChatRoom(document, "liar");
+            ChatRoom room = new ChatRoom(document, "liar", world.newIdentity().peerId());
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
             room.say(
                     "look",
