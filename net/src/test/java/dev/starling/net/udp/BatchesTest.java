@@ -14,11 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 
 /** Nobody can tell whether datagrams were sent in batches. */
 @EnabledOnOs(OS.LINUX)
+@EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "batches need the foreign function API")
 @Timeout(60)
 @Tag("system")
 class BatchesTest {
