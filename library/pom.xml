@@ -10,6 +10,9 @@
   <!-- The one dependency that an application names: it brings the real and the simulated world. -->
   <artifactId>starling</artifactId>
   <name>Starling</name>
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

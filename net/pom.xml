@@ -9,6 +9,7 @@
   </parent>
   <artifactId>starling-net</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests use epoll as the launcher does, and find each buffer that nobody let go. -->
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</surefire.args>
   </properties>

@@ -9,6 +9,7 @@
   </parent>
   <artifactId>starling-peer</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>
   </properties>
   <dependencies>
