@@ -14,6 +14,7 @@ step 300 evidence/checks/launcher/run sandbox
 
 part compat
 step 600 evidence/compat/run
+step 600 evidence/checks/java21/run --quick
 
 part interop
 step 300 evidence/interop/srp/run --quick

@@ -9,6 +9,9 @@ step 300 ./starling testbed --transport tcp --once --json
 part junit
 step 2400 mvn -B -ntp -T1 -P all-tests verify
 
+part java21
+step 1800 evidence/checks/java21/run
+
 part lint
 step 1200 evidence/checks/lint/run
 

@@ -9,6 +9,7 @@
   </parent>
   <artifactId>starling-host</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>
   </properties>
   <dependencies>
@@ -51,6 +52,30 @@
               <includes>
                 <include>dev/starling/linktesting/**</include>
               </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- For programs that were compiled against the Traced of a release, whose signatures Java 21 cannot express. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>released-methods</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/src/build/ReleasedMethods.java</argument>
+                <argument>host</argument>
+                <argument>${project.build.outputDirectory}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -298,8 +298,11 @@ final class Membership implements HostProtocol {
                                     .map(address -> address.withPeerId(wanted))
                                     .toList(),
                             rule.source());
-                case KadNews.Done _, KadNews.Failed _ -> done.run();
-                case KadNews.Heard _, KadNews.Provider _, KadNews.Value _ -> {}
+                case KadNews.Done unused -> done.run();
+                case KadNews.Failed unused -> done.run();
+                case KadNews.Heard unused -> {}
+                case KadNews.Provider unused -> {}
+                case KadNews.Value unused -> {}
             }
         });
     }
@@ -460,7 +463,10 @@ final class Membership implements HostProtocol {
                         case KadNews.Done done -> pending.complete(result.apply(done));
                         case KadNews.Failed(KadNews.Reason reason, String text) ->
                             pending.fail(new PeerException(code(reason), text));
-                        case KadNews.Heard _, KadNews.Found _, KadNews.Provider _, KadNews.Value _ -> {}
+                        case KadNews.Heard unused -> {}
+                        case KadNews.Found unused -> {}
+                        case KadNews.Provider unused -> {}
+                        case KadNews.Value unused -> {}
                     }
                 }));
         return quest;

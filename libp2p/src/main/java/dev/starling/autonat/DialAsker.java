@@ -105,8 +105,8 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
                 env.out(new LayerOutput.Ready<>(verdict(response)));
                 env.out(new LayerOutput.End<>());
             }
-            case DialMessage.Request _, DialMessage.Data _ ->
-                fail("unexpected", "the server says what only clients say", env);
+            case DialMessage.Request unused -> fail("unexpected", "the server says what only clients say", env);
+            case DialMessage.Data unused -> fail("unexpected", "the server says what only clients say", env);
         }
     }
 

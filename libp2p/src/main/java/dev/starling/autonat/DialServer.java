@@ -104,8 +104,8 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
                 }
             }
             case DialMessage.Data(int bytes) -> paid(bytes, env);
-            case DialMessage.Response _, DialMessage.DataRequest _ ->
-                fail("unexpected", "a client says what only servers say", env);
+            case DialMessage.Response unused -> fail("unexpected", "a client says what only servers say", env);
+            case DialMessage.DataRequest unused -> fail("unexpected", "a client says what only servers say", env);
         }
     }
 

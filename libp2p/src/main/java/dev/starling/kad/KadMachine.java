@@ -340,7 +340,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return switch (wish) {
             case KadWish.Provide(Bytes multihash) -> multihash;
             case KadWish.Put(Bytes key, Bytes value) -> key;
-            case KadWish.FindPeer _, KadWish.FindProviders _, KadWish.Get _, KadWish.Closest _ -> Bytes.EMPTY;
+            case KadWish.FindPeer unused -> Bytes.EMPTY;
+            case KadWish.FindProviders unused -> Bytes.EMPTY;
+            case KadWish.Get unused -> Bytes.EMPTY;
+            case KadWish.Closest unused -> Bytes.EMPTY;
         };
     }
 

@@ -54,7 +54,7 @@ final class SomeProvidersAim implements Aim {
                         .ifPresentOrElse(
                                 earlier -> accept(ProvidersAim.atBoth(earlier, provider), tell),
                                 () -> unconfirmed
-                                        .computeIfAbsent(from.id(), _ -> new LinkedHashMap<>())
+                                        .computeIfAbsent(from.id(), unused -> new LinkedHashMap<>())
                                         .put(provider.id(), provider));
             }
         }

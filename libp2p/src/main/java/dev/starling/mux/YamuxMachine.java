@@ -142,9 +142,9 @@ public final class YamuxMachine implements Multiplexer {
             return;
         }
         switch (input) {
-            case MuxInput.Begin _ -> pings.begin(env.nowNs());
+            case MuxInput.Begin unused -> pings.begin(env.nowNs());
             case MuxInput.FromBelow below -> fromBelow(below.data(), env);
-            case MuxInput.EndBelow _ -> endBelow(env);
+            case MuxInput.EndBelow unused -> endBelow(env);
             case MuxInput.Room room -> room(room.bytes(), env);
             case MuxInput.Open open -> open(open.token(), env);
             case MuxInput.Write write -> write(write, env);
@@ -154,7 +154,7 @@ public final class YamuxMachine implements Multiplexer {
             case MuxInput.Consumed consumed -> consumed(consumed.stream(), consumed.bytes(), env);
             case MuxInput.Ping ping -> ping(ping.token(), env);
             case MuxInput.GoAway away -> goAway(away.code(), env);
-            case MuxInput.Tick _ -> tick(env);
+            case MuxInput.Tick unused -> tick(env);
         }
         if (closed) {
             return;
@@ -202,8 +202,15 @@ public final class YamuxMachine implements Multiplexer {
             case MuxInput.Write write -> drop(write.data());
             case MuxInput.Open open -> env.out(new MuxOutput.Refused(open.token(), MuxOutput.Refusal.CLOSED));
             case MuxInput.Ping ping -> env.out(new MuxOutput.Refused(ping.token(), MuxOutput.Refusal.CLOSED));
-            case MuxInput.Begin _, MuxInput.EndBelow _, MuxInput.Room _, MuxInput.Tick _, MuxInput.GoAway _ -> {}
-            case MuxInput.Finish _, MuxInput.Reset _, MuxInput.StopReading _, MuxInput.Consumed _ -> {}
+            case MuxInput.Begin unused -> {}
+            case MuxInput.EndBelow unused -> {}
+            case MuxInput.Room unused -> {}
+            case MuxInput.Tick unused -> {}
+            case MuxInput.GoAway unused -> {}
+            case MuxInput.Finish unused -> {}
+            case MuxInput.Reset unused -> {}
+            case MuxInput.StopReading unused -> {}
+            case MuxInput.Consumed unused -> {}
         }
     }
 

@@ -17,7 +17,10 @@ record SecuredBelow(Secured channel, String muxer, Above above) implements Lower
         switch (input) {
             case LayerInput.FromBelow(ByteBuffer data) -> above.up(data, env);
             case LayerInput.EndBelow() -> above.end(env);
-            case LayerInput.Begin _, LayerInput.FromAbove _, LayerInput.EndAbove _, LayerInput.Tick _ -> {}
+            case LayerInput.Begin unused -> {}
+            case LayerInput.FromAbove unused -> {}
+            case LayerInput.EndAbove unused -> {}
+            case LayerInput.Tick unused -> {}
         }
     }
 

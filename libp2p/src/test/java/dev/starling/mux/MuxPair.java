@@ -12,7 +12,7 @@ final class MuxPair {
     final MuxSide dialer;
     final MuxSide listener;
     /** Called for every output after the input that caused it has been handled; here an application may act. */
-    BiConsumer<MuxSide, MuxOutput> application = (_, _) -> {};
+    BiConsumer<MuxSide, MuxOutput> application = (unused, unused2) -> {};
 
     long nowNs = MuxSide.SECOND;
     /** What the line may hold of one direction, bytes. */

@@ -199,7 +199,8 @@ final class MuxSide implements Env<MuxOutput> {
                 byte[] copy = new byte[bytes.remaining()];
                 bytes.get(copy);
                 dataBytes += copy.length;
-                data.computeIfAbsent(stream, _ -> new ByteArrayOutputStream()).writeBytes(copy);
+                data.computeIfAbsent(stream, unused -> new ByteArrayOutputStream())
+                        .writeBytes(copy);
                 events.add("Data " + stream + " " + copy.length);
                 last.add(new MuxOutput.Data(stream, ByteBuffer.wrap(copy)));
             }

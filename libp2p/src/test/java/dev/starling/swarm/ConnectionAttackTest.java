@@ -301,7 +301,7 @@ final class ConnectionAttackTest {
             case 0 -> Hostile.data(flags, id, new byte[random.nextInt(3000)]);
             case 1, 2 -> {
                 String[] some = new String[1 + random.nextInt(3)];
-                Arrays.setAll(some, _ -> lines.get(random.nextInt(lines.size())));
+                Arrays.setAll(some, unused -> lines.get(random.nextInt(lines.size())));
                 yield Hostile.data(flags, id, Hostile.lines(some));
             }
             case 3 -> Hostile.frame(1, flags, id, random.nextInt(1 << 20));

@@ -114,8 +114,8 @@ final class Hostile {
             switch (output) {
                 case LayerOutput.Down<Secured>(ByteBuffer data) -> toVictim.writeBytes(copy(data));
                 case LayerOutput.Up<Secured>(ByteBuffer data) -> heard.writeBytes(copy(data));
-                case LayerOutput.Ready<Secured> _ -> secure = true;
-                case LayerOutput.End<Secured> _ -> {}
+                case LayerOutput.Ready<Secured> unused -> secure = true;
+                case LayerOutput.End<Secured> unused -> {}
                 case LayerOutput.Fail<Secured> fail -> throw new AssertionError(fail);
             }
         }

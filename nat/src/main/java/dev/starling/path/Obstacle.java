@@ -35,10 +35,10 @@ final class Obstacle {
         }
         return switch (facing.allocation().orElse(null)) {
             case null -> "a symmetric NAT";
-            case Allocation.Preserved _ -> "a symmetric NAT";
-            case Allocation.Sequential _ -> "a symmetric NAT with sequential ports";
-            case Allocation.Block _ -> "a symmetric NAT with a block of ports";
-            case Allocation.Random _ -> "a symmetric NAT with random ports";
+            case Allocation.Preserved unused -> "a symmetric NAT";
+            case Allocation.Sequential unused -> "a symmetric NAT with sequential ports";
+            case Allocation.Block unused -> "a symmetric NAT with a block of ports";
+            case Allocation.Random unused -> "a symmetric NAT with random ports";
         };
     }
 }

@@ -162,7 +162,7 @@ public final class RunningPeers {
                     break;
                 }
                 key.interestOps(connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT);
-                selector.select(_ -> {}, leftMs);
+                selector.select(unused -> {}, leftMs);
             }
             return Optional.empty();
         }

@@ -187,8 +187,8 @@ class TransferMeetingsTest {
     @ValueSource(strings = {"wss://relay.magic-wormhole.io/v1", "ws://relay.magic-wormhole.io:4000/v1"})
     void either_address_of_the_default_server_is_enough(String address) {
         world.serve(URI.create(address), Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
-        try (Sending sending = Transfers.on(open()).send("hello", _ -> {});
-                Getting getting = Transfers.on(open()).get(sending.code(), _ -> {})) {
+        try (Sending sending = Transfers.on(open()).send("hello", unused -> {});
+                Getting getting = Transfers.on(open()).get(sending.code(), unused -> {})) {
             assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
         }
     }

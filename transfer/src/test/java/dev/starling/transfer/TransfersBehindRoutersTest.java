@@ -126,7 +126,7 @@ class TransfersBehindRoutersTest {
         Code code = new Code("1-our-secret");
         List<Disk> disks = List.of(gets(NatKind.OPEN, code), gets(NatKind.OPEN, code));
         world.run(Duration.ofMillis(laterMs));
-        try (Sending _ = behind(NatKind.OPEN)
+        try (Sending ignored = behind(NatKind.OPEN)
                 .send(film, options -> set(options.receivers(2).code(code)))) {
             allGetIt(disks);
         }

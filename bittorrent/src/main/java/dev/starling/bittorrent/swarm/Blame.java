@@ -34,7 +34,7 @@ final class Blame {
         Bytes hash = watchful
                 ? Bytes.wrap(Hashes.sha1(Arrays.copyOfRange(data.bytes(), data.offset(), data.bytes().length)))
                 : Bytes.EMPTY;
-        coming.computeIfAbsent(data.piece(), _ -> new HashMap<>()).put(data.begin(), new Gift(from.home, hash));
+        coming.computeIfAbsent(data.piece(), unused -> new HashMap<>()).put(data.begin(), new Gift(from.home, hash));
     }
 
     /** A piece has been checked; returns whether somebody is to blame for something now. */

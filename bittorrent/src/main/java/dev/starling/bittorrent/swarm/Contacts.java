@@ -56,7 +56,7 @@ final class Contacts {
                     .orElse(at);
             known.remove(oldest);
         }
-        Contact contact = known.computeIfAbsent(at, _ -> new Contact());
+        Contact contact = known.computeIfAbsent(at, unused -> new Contact());
         contact.own |= own;
     }
 

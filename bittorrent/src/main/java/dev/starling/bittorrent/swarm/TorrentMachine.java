@@ -309,10 +309,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             }
             case Extensions.METADATA -> {
                 switch (metadata.received(from, message.body(), env.nowNs())) {
-                    case Metadata.Outcome.Nothing _ -> describe(env);
+                    case Metadata.Outcome.Nothing unused -> describe(env);
                     case Metadata.Outcome.Answer answer ->
                         answer.messages().forEach(one -> tell(from, from.metadataKind, one, env));
-                    case Metadata.Outcome.Wrong _ -> {
+                    case Metadata.Outcome.Wrong unused -> {
                         contacts.forget(from.address());
                         drop(from, "gave another torrent", env);
                     }

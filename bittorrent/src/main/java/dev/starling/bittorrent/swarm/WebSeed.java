@@ -98,14 +98,14 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
             return;
         }
         switch (input) {
-            case Input.Start _ -> {
+            case Input.Start unused -> {
                 say(new WireMessage.AllOrNone(true), env);
                 say(new WireMessage.Choke(false), env);
             }
             case Input.Said(WireMessage message) -> said(message, env);
             case Input.Fetched(byte[] bytes) -> fetched(bytes, env);
-            case Input.Failed _ -> failed(env);
-            case Input.Tick _ -> {
+            case Input.Failed unused -> failed(env);
+            case Input.Tick unused -> {
                 if (env.nowNs() >= againNs) {
                     againNs = Env.NEVER;
                     say(new WireMessage.Choke(false), env);
@@ -135,17 +135,17 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
                 }
             }
             // It has everything, wants nothing and knows no extensions.
-            case WireMessage.Choke _,
-                    WireMessage.Interest _,
-                    WireMessage.Have _,
-                    WireMessage.Pieces _,
-                    WireMessage.AllOrNone _,
-                    WireMessage.Reject _,
-                    WireMessage.Data _,
-                    WireMessage.DhtPort _,
-                    WireMessage.Hint _,
-                    WireMessage.Extended _,
-                    WireMessage.Other _ -> {}
+            case WireMessage.Choke unused -> {}
+            case WireMessage.Interest unused -> {}
+            case WireMessage.Have unused -> {}
+            case WireMessage.Pieces unused -> {}
+            case WireMessage.AllOrNone unused -> {}
+            case WireMessage.Reject unused -> {}
+            case WireMessage.Data unused -> {}
+            case WireMessage.DhtPort unused -> {}
+            case WireMessage.Hint unused -> {}
+            case WireMessage.Extended unused -> {}
+            case WireMessage.Other unused -> {}
         }
     }
 

@@ -94,7 +94,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     @Override
     public void handle(Input input, Env<? super Ask> env) {
         switch (input) {
-            case Input.Start _ -> {
+            case Input.Start unused -> {
                 running = true;
                 for (Tier tier : tiers) {
                     // So that not all peers of a torrent burden the same one.
@@ -109,12 +109,12 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
             }
             case Input.Answered in -> tiers.forEach(tier -> answered(tier, in, env.nowNs()));
             case Input.Failed in -> tiers.forEach(tier -> failed(tier, in.tracker(), env));
-            case Input.Completed _ -> tell(Announce.Event.COMPLETED, env);
-            case Input.Stop _ -> {
+            case Input.Completed unused -> tell(Announce.Event.COMPLETED, env);
+            case Input.Stop unused -> {
                 running = false;
                 tell(Announce.Event.STOPPED, env);
             }
-            case Input.Tick _ -> askDue(env);
+            case Input.Tick unused -> askDue(env);
         }
     }
 

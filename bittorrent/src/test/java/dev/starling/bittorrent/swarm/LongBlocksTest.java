@@ -75,7 +75,7 @@ class LongBlocksTest {
                     .isEqualTo(torrent.bytesOf(piece));
             whole.add(piece);
         }
-        complete |= output instanceof TorrentOutput.Notify(TorrentEvent.Complete _);
+        complete |= output instanceof TorrentOutput.Notify(TorrentEvent.Complete unused);
     }
 
     private void seed(int peer) {

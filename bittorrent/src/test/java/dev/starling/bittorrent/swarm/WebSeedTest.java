@@ -92,7 +92,7 @@ class WebSeedTest {
     private void perform(WebSeed.Output output) {
         switch (output) {
             case WebSeed.Output.Say say -> next.add(() -> give(new TorrentInput.Received(WEB, say.message())));
-            case WebSeed.Output.GiveUp _ -> givenUp = true;
+            case WebSeed.Output.GiveUp unused -> givenUp = true;
             case WebSeed.Output.Fetch fetch -> {
                 fetched.add(fetch);
                 byte[] content = server.get(fetch.address());

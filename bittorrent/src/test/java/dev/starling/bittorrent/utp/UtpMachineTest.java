@@ -60,8 +60,8 @@ class UtpMachineTest {
                     case UtpNews.Opened e -> stream = e.stream();
                     case UtpNews.Received e -> received.writeBytes(e.data());
                     case UtpNews.Closed e -> closed.add(e.code());
-                    case UtpNews.Sent _ -> {}
-                    case UtpNews.Ended _ -> {}
+                    case UtpNews.Sent unused -> {}
+                    case UtpNews.Ended unused -> {}
                 }
             }
         }

@@ -31,7 +31,8 @@ final class TextFrames implements Machine<LayerInput, LayerOutput<Boolean>> {
             case LayerInput.FromBelow(ByteBuffer data) -> read(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
-            case LayerInput.EndBelow _, LayerInput.Tick _ -> {}
+            case LayerInput.EndBelow unused -> {}
+            case LayerInput.Tick unused -> {}
         }
     }
 

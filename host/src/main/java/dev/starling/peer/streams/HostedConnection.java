@@ -245,7 +245,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 streams.use(stream, StreamUser::gone);
                 streams.forget(stream);
             }
-            case ConnectionOutput.Pong _ -> {}
+            case ConnectionOutput.Pong unused -> {}
             case ConnectionOutput.GoneAway() -> passOver();
             case ConnectionOutput.Closed(String code, String reason) -> {
                 fate.leaving(this);

@@ -341,7 +341,7 @@ public final class FilePage implements AutoCloseable {
             if (whole.get(file)) {
                 return false;
             }
-            NavigableMap<Long, Long> own = parts.computeIfAbsent(file, _ -> new TreeMap<>());
+            NavigableMap<Long, Long> own = parts.computeIfAbsent(file, unused -> new TreeMap<>());
             long first = from;
             long last = to;
             for (Map.Entry<Long, Long> near = own.floorEntry(last);

@@ -183,7 +183,7 @@ final class GivenFiles {
             ZipEntry one = new ZipEntry(root + entry.path() + (entry.folder() ? "/" : ""));
             one.setLastModifiedTime(FileTime.fromMillis(entry.modifiedMs()));
             zip.putNextEntry(one);
-            copy(all, entry, at, entry.bytes(), zip, _ -> {});
+            copy(all, entry, at, entry.bytes(), zip, unused -> {});
             zip.closeEntry();
             at += entry.bytes();
         }

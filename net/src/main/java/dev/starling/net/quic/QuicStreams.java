@@ -337,7 +337,8 @@ final class QuicStreams implements Multiplexer {
             return;
         }
         switch (input) {
-            case MuxInput.Begin(), MuxInput.Room _ -> {}
+            case MuxInput.Begin() -> {}
+            case MuxInput.Room unused -> {}
             case MuxInput.FromBelow(ByteBuffer data) -> {
                 data.position(data.limit());
                 tell(env);
@@ -499,15 +500,15 @@ final class QuicStreams implements Multiplexer {
             case MuxInput.Ping(long token) -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
             case MuxInput.Write write -> write.data().position(write.data().limit());
             case MuxInput.FromBelow(ByteBuffer data) -> data.position(data.limit());
-            case MuxInput.Begin _,
-                    MuxInput.EndBelow _,
-                    MuxInput.Room _,
-                    MuxInput.Finish _,
-                    MuxInput.Reset _,
-                    MuxInput.StopReading _,
-                    MuxInput.Consumed _,
-                    MuxInput.GoAway _,
-                    MuxInput.Tick _ -> {}
+            case MuxInput.Begin unused -> {}
+            case MuxInput.EndBelow unused -> {}
+            case MuxInput.Room unused -> {}
+            case MuxInput.Finish unused -> {}
+            case MuxInput.Reset unused -> {}
+            case MuxInput.StopReading unused -> {}
+            case MuxInput.Consumed unused -> {}
+            case MuxInput.GoAway unused -> {}
+            case MuxInput.Tick unused -> {}
         }
     }
 

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.loop.NativeAccess;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tcp.Fault;
 import dev.starling.net.tcp.LinkCounts;
@@ -30,6 +31,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final List<QuicSocket> sockets = new ArrayList<>();
     /** Those among them that only dial. */
     private final Map<SocketProtocolFamily, QuicSocket> dialing = new EnumMap<>(SocketProtocolFamily.class);
+    /** Guards {@link #dialing}. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
+    private final Lock dialingLock = new ReentrantLock();
 
     private @Nullable QuicTls tls;
     /** With a key of its own, which is made when it is first needed. */
@@ -77,7 +82,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private static @Nullable String problem() {
-        if (!Quic.class.getModule().isNativeAccessEnabled()) {
+        if (!NativeAccess.isEnabledFor(Quic.class)) {
             return "QUIC needs native code, which this JVM may not load; start it with --enable-native-access="
                     + (Quic.class.getModule().isNamed() ? Quic.class.getModule().getName() : "ALL-UNNAMED");
         }
@@ -294,7 +299,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private QuicSocket from(QuicAddress to, boolean fromWhereWeListen) throws CannotBind {
-        synchronized (dialing) {
+        dialingLock.lock();
+        try {
             if (fromWhereWeListen) {
                 for (QuicSocket socket : open()) {
                     if (socket.reaches(to)) {
@@ -308,6 +314,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 dialing.put(to.family(), present);
             }
             return present;
+        } finally {
+            dialingLock.unlock();
         }
     }
 

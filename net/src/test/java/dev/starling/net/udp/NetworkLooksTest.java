@@ -62,7 +62,7 @@ class NetworkLooksTest {
     void while_nothing_changes_each_look_tells_the_same_list() throws InterruptedException {
         Networks loopback = new Networks(one -> one.getName().startsWith("lo"), true, true, SOON_NS);
         BlockingQueue<List<LocalNetwork>> told = new LinkedBlockingQueue<>();
-        try (Watch _ = loopback.watch(told::add)) {
+        try (Watch ignored = loopback.watch(told::add)) {
             List<LocalNetwork> first = told.poll(20, TimeUnit.SECONDS);
             assertThat(first).isNotEmpty();
             assertThat(told.poll(20, TimeUnit.SECONDS)).isSameAs(first);
@@ -74,9 +74,9 @@ class NetworkLooksTest {
         Networks networks = new Networks(one -> true, true, true, TimeUnit.HOURS.toNanos(1));
         BlockingQueue<Integer> first = new LinkedBlockingQueue<>();
         BlockingQueue<Integer> second = new LinkedBlockingQueue<>();
-        try (Watch _ = watch(networks, first)) {
+        try (Watch ignored = watch(networks, first)) {
             isTold(first);
-            try (Watch _ = watch(networks, second)) {
+            try (Watch ignored2 = watch(networks, second)) {
                 isTold(second);
                 assertThat(first).isEmpty();
             }
@@ -92,7 +92,7 @@ class NetworkLooksTest {
             failing.add(now.size());
             throw new IllegalStateException("a watcher that fails, as this test wants it");
         });
-        try (Watch _ = watch(networks, told)) {
+        try (Watch ignored = watch(networks, told)) {
             isTold(failing);
             for (int i = 0; i < 4; i++) {
                 isTold(told);

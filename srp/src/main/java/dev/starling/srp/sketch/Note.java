@@ -82,11 +82,12 @@ public sealed interface Note {
 
     private int size() {
         int body = switch (this) {
-            case Probe _ -> 12 + Tally.BYTES;
+            case Probe unused -> 12 + Tally.BYTES;
             case Symbols some -> 20 + Long.BYTES * some.symbols().size();
-            case More _ -> 20;
+            case More unused -> 20;
             case Want want -> 8 + Sketch.NAME_BYTES * want.names().size();
-            case Feed _, Feeding _ -> 0;
+            case Feed unused -> 0;
+            case Feeding unused -> 0;
         };
         return TOKEN_BYTES + 1 + body;
     }
