@@ -1,0 +1,157 @@
+package dev.starling.arch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.JavaFileObject;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles and runs the Java code of the README, the tutorials and the how-to guides, as it stands on the page. A block is a whole class or
+ * a method body. A {@code text} block after it is its expected output, and a comment "Compiled only" before it keeps it from running.
+ */
+class ManualTest {
+    private record Example(String page, String name, String source, boolean runs, Optional<String> output) {}
+
+    private static final Pattern BLOCK =
+            Pattern.compile("(?s)(<!-- Compiled only[^>]*>\n)?```java\n(.*?)```(?:[^`#]*```text\n(.*?)```)?");
+    private static final Pattern CLASS_NAME = Pattern.compile("public class (\\w+)");
+    private static final String WRAPPER = """
+            import static java.nio.charset.StandardCharsets.UTF_8;
+            import static org.assertj.core.api.Assertions.assertThat;
+            import dev.starling.core.Bytes;
+            import dev.starling.srp.ClusterKeys;
+            import java.nio.file.Path;
+            import java.time.Duration;
+            import java.util.*;
+            import java.util.concurrent.CopyOnWriteArrayList;
+            %s
+            public class %s {
+                public static void main(String[] arguments) throws Exception {
+                    Path path = Path.of(arguments[0]);
+                    %s
+                }
+            }
+            """;
+    private static final String IMPORTS = Stream.of(
+                    "document", "documents", "net", "net.files", "net.web", "peer", "sim", "topics", "transfer")
+            .map(name -> "import dev.starling." + name + ".*;")
+            .collect(Collectors.joining());
+    private static final List<Example> EXAMPLES = new ArrayList<>();
+
+    @TempDir
+    private static Path folder;
+
+    @BeforeAll
+    static void compile() throws IOException {
+        read(Sources.repositoryFile("README.md"));
+        for (String part : List.of("docs/tutorials", "docs/how-to", "docs/concepts")) {
+            try (Stream<Path> pages = Files.list(Sources.repositoryFile(part))) {
+                pages.filter(page -> page.toString().endsWith(".md")).sorted().forEach(ManualTest::read);
+            }
+        }
+        List<JavaFileObject> sources = EXAMPLES.stream()
+                .map(example -> SourceScan.source(example.name() + ".java", example.source()))
+                .toList();
+        List<String> options = List.of(
+                "-proc:none", "--release", "21", "-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
+        StringWriter errors = new StringWriter();
+        boolean compiled = ToolProvider.getSystemJavaCompiler()
+                .getTask(errors, null, null, options, null, sources)
+                .call();
+        assertThat(compiled).as("%s", errors).isTrue();
+    }
+
+    private static void read(Path page) {
+        Matcher block = BLOCK.matcher(Sources.read(page));
+        while (block.find()) {
+            String code = block.group(2);
+            Matcher declared = CLASS_NAME.matcher(code);
+            boolean whole = declared.find();
+            String name = whole ? declared.group(1) : "Example" + EXAMPLES.size();
+            String source = whole ? code : WRAPPER.formatted(IMPORTS, name, code);
+            EXAMPLES.add(new Example(
+                    Sources.name(page), name, source, block.group(1) == null, Optional.ofNullable(block.group(3))));
+        }
+    }
+
+    @Test
+    void the_examples_and_their_outputs_are_found() {
+        assertThat(EXAMPLES).hasSizeGreaterThan(10);
+        assertThat(EXAMPLES).filteredOn(example -> example.output().isPresent()).hasSizeGreaterThan(2);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> the_readme_and_the_simulated_examples_run() {
+        return tests(example -> !needsSystemTier(example));
+    }
+
+    @TestFactory
+    @Tag("system")
+    Stream<DynamicTest> the_examples_on_real_sockets_run() {
+        return tests(ManualTest::needsSystemTier);
+    }
+
+    private static boolean needsSystemTier(Example example) {
+        return example.source().contains("RealWorld.open()") && !example.page().equals("README.md");
+    }
+
+    private static Stream<DynamicTest> tests(Predicate<Example> selected) {
+        return EXAMPLES.stream()
+                .filter(selected.and(Example::runs))
+                .map(example -> dynamicTest(example.page() + ": " + example.name(), () -> run(example)));
+    }
+
+    private static void run(Example example) throws IOException, ReflectiveOperationException {
+        PrintStream original = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        URL[] classes = {folder.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classes, ManualTest.class.getClassLoader())) {
+            System.setOut(new PrintStream(printed, true, UTF_8));
+            invoke(loader.loadClass(example.name()));
+        } finally {
+            System.setOut(original);
+        }
+        example.output()
+                .ifPresent(expected -> assertThat(printed.toString(UTF_8)).isEqualToNormalizingNewlines(expected));
+    }
+
+    /** Calls the class's test methods, or else its main method. */
+    private static void invoke(Class<?> type) throws ReflectiveOperationException {
+        List<Method> tests = Stream.of(type.getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Test.class))
+                .toList();
+        for (Method test : tests) {
+            test.setAccessible(true);
+            test.invoke(type.getConstructor().newInstance());
+        }
+        if (tests.isEmpty()) {
+            String[] arguments = {folder.resolve(type.getName() + "-state").toString()};
+            type.getMethod("main", String[].class).invoke(null, (Object) arguments);
+        }
+    }
+}
