@@ -121,6 +121,7 @@ final class CompanyRows {
                                 row("send nothing-here --port 1", "--port", "--page"),
                                 row("send nothing-here --page --port 65536", "--port", "65536"),
                                 row("send nothing-here --page --into nowhere", "--into", "nowhere"),
+                                row("send nothing-here --page --allow-host a/b", "--allow-host", "a/b"),
                                 row("send nothing-here --code crossover", "--code", "crossover"),
                                 row("send nothing-here --code-length 17", "--code-length", "17")),
                         inCompany(

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code docs/lab.md} says what the catalogue says, and what comes out. */
+/** {@code docs/reference/lab.md} says what the catalogue says, and what comes out. */
 class LabDocumentTest {
     private static List<String> rows() throws IOException {
         Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/lab.md"))) {
+        while (!Files.exists(folder.resolve("docs/reference/lab.md"))) {
             folder = folder.getParent();
         }
-        String page = Files.readString(folder.resolve("docs/lab.md"));
+        String page = Files.readString(folder.resolve("docs/reference/lab.md"));
         String table = page.substring(page.indexOf("<!-- claims -->") + 15, page.indexOf("<!-- end of claims -->"));
         return table.strip().lines().toList();
     }

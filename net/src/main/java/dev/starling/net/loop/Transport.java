@@ -1,5 +1,6 @@
 package dev.starling.net.loop;
 
+import dev.starling.net.socket.NativeAccess;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;

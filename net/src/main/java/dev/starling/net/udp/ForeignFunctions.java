@@ -1,6 +1,6 @@
 package dev.starling.net.udp;
 
-import dev.starling.net.loop.NativeAccess;
+import dev.starling.net.socket.NativeAccess;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Array;

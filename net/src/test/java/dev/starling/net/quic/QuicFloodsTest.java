@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a peer can do after its handshake with frames, resets and notices of ends (docs/attacks.md, row 12): lose its own connection. */
+/** What a peer can do after its handshake with frames, resets and notices of ends (docs/reference/attacks.md, row 12): lose its own connection. */
 @Timeout(60)
 @Tag("system")
 class QuicFloodsTest {

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/scenarios.md says what is there. */
+/** docs/reference/scenarios.md says what is there. */
 class ScenarioDocumentTest {
     private static String page() throws IOException {
-        return Files.readString(Path.of("../docs/scenarios.md"));
+        return Files.readString(Path.of("../docs/reference/scenarios.md"));
     }
 
     private static List<String> find(String regex, String text) {

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What docs/attacks.md says is shown by a test is shown by a test that exists, and every test of an attack is on the page. */
+/** What docs/reference/attacks.md says is shown by a test is shown by a test that exists, and every test of an attack is on the page. */
 final class AttackPageTest {
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)\\.(\\w+)`");
     private static final Pattern TARGET = Pattern.compile("^\\| ((?:`[a-z0-9-]+`(?:, )?)+) \\|", Pattern.MULTILINE);
@@ -38,7 +38,7 @@ final class AttackPageTest {
     }
 
     private static String page() throws IOException {
-        return Files.readString(Sources.repositoryFile("docs/attacks.md"));
+        return Files.readString(Sources.repositoryFile("docs/reference/attacks.md"));
     }
 
     @Test

@@ -30,7 +30,7 @@ final class LooksTest {
         }
     }
 
-    /** The picture of the README: docs/testbed-page.png is a copy of it. */
+    /** The picture of the README: docs/how-to/testbed-page.png is a copy of it. */
     @Test
     void the_picture_of_the_readme() {
         RunPlan file = new RunPlan(true, 3, 36, Topology.parse("random:2"), MainJob.Transport.TCP, List.of());

@@ -1,4 +1,4 @@
-package dev.starling.net.loop;
+package dev.starling.net.socket;
 
 /** Tells whether {@code --enable-native-access} covers a module. */
 public final class NativeAccess {
