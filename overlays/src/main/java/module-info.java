@@ -1,4 +1,7 @@
-/** Ways to reach everybody, to know of each other and to find anything, as state machines: what history tried, runnable and comparable. */
+/**
+ * Classic overlay protocols for broadcast, membership and search, implemented as state machines so that they can be run
+ * and compared.
+ */
 module dev.starling.overlays {
     requires static transitive org.jspecify;
     requires transitive dev.starling.protocols;

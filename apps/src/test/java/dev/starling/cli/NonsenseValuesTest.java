@@ -541,7 +541,7 @@ class NonsenseValuesTest {
                 row("simulate membership --replace perhaps", "--replace", "perhaps"),
                 row("simulate membership --refresh -2", "--refresh", "-2"),
                 row("simulate membership --silence -1", "silent", "-1"),
-                row("simulate membership --protocol cyclon --shuffle 21", "exchanges", "21"),
+                row("simulate membership --protocol cyclon --shuffle 21", "shuffle length", "21"),
                 row("simulate membership --protocol seeds --contacts 9", "--contacts", "9"),
                 row("simulate membership --protocol swim --helpers -1", "helpers", "-1"),
                 row("simulate membership --protocol swim --round-robin 1", "--round-robin", "1"),

@@ -1,8 +1,8 @@
 package dev.starling.epidemic;
 
 /**
- * An item has come here for the first time.
+ * The event that an item has reached this peer for the first time.
  *
- * @param hops over how many links it came; 0 where it was published
+ * @param hops the number of links that the item crossed; 0 at the publisher
  */
 public record Delivered(Item item, int hops) implements EpidemicEvent {}

@@ -1,7 +1,10 @@
 package dev.starling.epidemic;
 
-/** What becomes of an item at one peer: susceptible, then {@link Delivered}, then perhaps {@link Retired}. */
+/**
+ * A change in the state of an item at one peer. A peer is susceptible at first, then emits {@link Delivered}, and may
+ * later emit {@link Retired}.
+ */
 public sealed interface EpidemicEvent permits Delivered, Retired {
-    /** Which item. */
+    /** Returns the item that the event is about. */
     Item item();
 }

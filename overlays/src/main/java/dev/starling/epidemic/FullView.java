@@ -2,7 +2,7 @@ package dev.starling.epidemic;
 
 import java.util.random.RandomGenerator;
 
-/** Everybody but oneself. */
+/** The full membership view: all peers except the local one. */
 record FullView(int self, int size) implements View {
     @Override
     public int draw(RandomGenerator random) {

@@ -3,9 +3,9 @@ package dev.starling.epidemic;
 import dev.starling.core.Bytes;
 
 /**
- * What is to reach everybody.
+ * An application message to be broadcast to all peers.
  *
- * @param id tells it from all others; random, or a hash of what it names
- * @param payload what the application sent
+ * @param id the unique id, either random or a hash of the content
+ * @param payload the application's data
  */
 public record Item(long id, Bytes payload) {}

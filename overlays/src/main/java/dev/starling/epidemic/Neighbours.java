@@ -2,38 +2,40 @@ package dev.starling.epidemic;
 
 import java.util.Arrays;
 
-/** The peers that a machine has links to, in the order in which they came. */
+/** A bounded set of the peers to which a machine has links, in insertion order. */
 public final class Neighbours {
     private final int max;
     private int[] peers;
     private int size;
 
     /**
-     * These peers.
+     * Creates a set with the given peers.
      *
-     * @param max how many there may be
-     * @param peers taken over without a copy: a crowd has a million of these
+     * @param max the maximum number of neighbours
+     * @param peers the initial neighbours; the array is not copied, because a simulation may hold a million of these
+     *     sets
      */
     public Neighbours(int max, int... peers) {
         if (peers.length > max) {
-            throw new IllegalArgumentException(peers.length + " neighbours, where at most " + max + " are allowed");
+            throw new IllegalArgumentException(
+                    "at most " + max + " neighbours are allowed, but " + peers.length + " were given");
         }
         this.max = max;
         this.peers = peers;
         size = peers.length;
     }
 
-    /** How many there are. */
+    /** Returns the number of neighbours. */
     public int size() {
         return size;
     }
 
-    /** One of them, from 0 on. */
+    /** Returns the neighbour at the given zero-based index. */
     public int at(int index) {
         return peers[index];
     }
 
-    /** Whether there is a link to this peer. */
+    /** Returns whether there is a link to the peer. */
     public boolean contains(int peer) {
         return indexOf(peer) >= 0;
     }
@@ -41,7 +43,7 @@ public final class Neighbours {
     /**
      * Adds a peer.
      *
-     * @return whether there was room and no link to it yet
+     * @return false if the set is full or already contains the peer
      */
     public boolean add(int peer) {
         if (size == max || contains(peer)) {
@@ -55,9 +57,9 @@ public final class Neighbours {
     }
 
     /**
-     * Removes a peer; the others keep their order.
+     * Removes a peer and preserves the order of the others.
      *
-     * @return whether it was there
+     * @return whether the set contained the peer
      */
     public boolean remove(int peer) {
         int index = indexOf(peer);

@@ -1,4 +1,4 @@
 package dev.starling.epidemic;
 
-/** The command to bring an item to everybody. */
+/** The command to broadcast an item to all peers. */
 public record Publish(Item item) {}

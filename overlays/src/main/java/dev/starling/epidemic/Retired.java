@@ -1,4 +1,4 @@
 package dev.starling.epidemic;
 
-/** This peer passes the item on no more; it still knows it. */
+/** The event that this peer has stopped forwarding an item. The peer still recognizes the item. */
 public record Retired(Item item) implements EpidemicEvent {}

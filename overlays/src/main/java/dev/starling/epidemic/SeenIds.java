@@ -3,45 +3,45 @@ package dev.starling.epidemic;
 import java.util.Arrays;
 
 /**
- * The ids that came by lately: a set that forgets its oldest member when it is full. Small ones are a plain array, since
- * a crowd of a million machines has a million of them; larger ones get a hash index.
+ * A bounded set of recently seen ids that evicts the oldest id when it is full. A small set is a plain array, because a
+ * simulation of a million machines holds a million sets; a larger set adds a hash index.
  */
 public final class SeenIds {
-    /** Up to here looking through all of them is faster than hashing: four cache lines. */
+    /** The largest size at which a linear scan is faster than hashing (four cache lines). */
     private static final int PLAIN_MAX = 32;
 
     private static final long[] NONE = {};
     private static final int[] NO_INDEX = {};
 
     private final int max;
-    /** In the order of arrival, from {@link #oldest} on, going round once it is full. A single id needs none. */
+    /** A ring buffer of the ids in arrival order, starting at {@link #oldest}. It is not allocated for a single id. */
     private long[] ring = NONE;
 
     private int oldest;
     private int size;
-    /** What was added last: most questions are about what is under way. */
+    /** The id that was added last. Most lookups are for the item that is currently spreading. */
     private long newest;
-    /** Open addressing over positions in the ring plus one; 0 where nothing is. */
+    /** An open-addressing hash table whose entries are ring positions plus one; 0 marks an empty slot. */
     private int[] index = NO_INDEX;
 
     /**
-     * An empty set.
+     * Creates an empty set.
      *
-     * @param max how many ids it remembers, from 1 on
+     * @param max the capacity, at least 1
      */
     public SeenIds(int max) {
         if (max < 1) {
-            throw new IllegalArgumentException("a set of seen ids remembers at least 1, not " + max);
+            throw new IllegalArgumentException("the capacity for seen ids must be at least 1, not " + max);
         }
         this.max = max;
     }
 
-    /** How many ids are remembered. */
+    /** Returns the number of ids in the set. */
     public int size() {
         return size;
     }
 
-    /** Whether this id is remembered. */
+    /** Returns whether the set contains the id. */
     public boolean contains(long id) {
         return (size > 0 && id == newest) || (size > 1 && holds(id));
     }
@@ -59,9 +59,9 @@ public final class SeenIds {
     }
 
     /**
-     * Remembers an id, at the cost of the oldest one when full.
+     * Adds an id, evicting the oldest one if the set is full.
      *
-     * @return whether it is new
+     * @return whether the id was new
      */
     public boolean add(long id) {
         if (contains(id)) {
@@ -112,7 +112,7 @@ public final class SeenIds {
         }
     }
 
-    /** Where the index has this id, or where it would be. */
+    /** Returns the index slot that holds the id, or the empty slot in which it would be inserted. */
     private int find(long id) {
         int slot = home(id);
         while (index[slot] != 0 && ring[index[slot] - 1] != id) {
@@ -121,7 +121,7 @@ public final class SeenIds {
         return slot;
     }
 
-    /** Takes an id out and moves back those that had to make way for it. */
+    /** Removes an id from the index and shifts back the entries that had collided with it. */
     private void remove(long id) {
         int mask = index.length - 1;
         int hole = find(id);

@@ -2,16 +2,22 @@ package dev.starling.epidemic;
 
 import java.util.random.RandomGenerator;
 
-/** Whom a peer may pick at random: all others, or the part of them that a membership protocol shows. */
+/**
+ * A peer sampling service: the peers among which a machine picks at random. These are either all other peers or the
+ * partial view of a membership protocol.
+ */
 @FunctionalInterface
 public interface View {
-    /** What {@link #draw} answers when nobody is known. */
+    /** The result of {@link #draw} when the view is empty. */
     int NOBODY = -1;
 
-    /** A peer, uniformly and each time anew; {@link #NOBODY} where none is known. */
+    /** Returns a peer chosen uniformly and independently of earlier calls, or {@link #NOBODY} if the view is empty. */
     int draw(RandomGenerator random);
 
-    /** All peers from 0 to {@code size} − 1 except oneself: what theory assumes. */
+    /**
+     * Returns the view of all peers from 0 to {@code size} − 1 except {@code self}, which is what the theoretical
+     * models assume.
+     */
     static View full(int self, int size) {
         return new FullView(self, size);
     }

@@ -1,9 +1,9 @@
 /**
- * Bringing an item to everybody, in the ways that history tried: what they have in common.
+ * Types shared by the epidemic broadcast protocols.
  *
- * <p>Each protocol has a package of its own below this one. All of them speak {@link dev.starling.core.OverlayInput} and
- * {@link dev.starling.core.OverlayOutput}, are told to {@link dev.starling.epidemic.Publish} and say what was {@link
- * dev.starling.epidemic.Delivered}, so that one experiment can compare them.
+ * <p>Each protocol has its own subpackage. All of them use {@link dev.starling.core.OverlayInput} and
+ * {@link dev.starling.core.OverlayOutput}, accept the command {@link dev.starling.epidemic.Publish} and emit the event
+ * {@link dev.starling.epidemic.Delivered}, so that one experiment can compare them.
  */
 @NullMarked
 package dev.starling.epidemic;

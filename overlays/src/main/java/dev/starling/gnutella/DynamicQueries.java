@@ -10,19 +10,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Queries that begin here, for ourselves or for a leaf: a few neighbours are asked first, and others one after another until there are answers
- * enough. What is common costs the network little, what is rare is looked for everywhere.
+ * Dynamic querying, for queries that an ultrapeer originates for itself or for a leaf. The ultrapeer probes a few
+ * neighbours, then queries the others one by one until it has enough results. A search for a popular file thus causes
+ * little traffic, while a search for a rare file reaches the whole network.
  */
 final class DynamicQueries {
     private static final int PROBES = 3;
     private static final int PROBE_TTL = 2;
-    /** A neighbour's answers take so long for each link that its query crosses. */
+    /** The time to wait for results, per hop of a query's TTL. */
     private static final long HOP_NS = 2_400_000_000L;
 
     private static final int ENOUGH = 150;
     private static final int ENOUGH_FOR_LEAF = 50;
     private static final long HOSTS_MAX = 200_000;
-    /** Further ones are asked of all neighbours at once. */
+    /** The maximum number of concurrent dynamic queries. Further queries are sent to all neighbours at once. */
     private static final int AT_ONCE_MAX = 1_000;
 
     private static final class Asking {
@@ -43,7 +44,11 @@ final class DynamicQueries {
     private final int ttlMax;
     private final Map<Guid, Asking> asking = new LinkedHashMap<>();
 
-    /** @param ttlMax of a query */
+    /**
+     * Creates an instance without queries.
+     *
+     * @param ttlMax the maximum TTL of a query
+     */
     DynamicQueries(int ttlMax) {
         this.ttlMax = ttlMax;
     }
@@ -53,10 +58,10 @@ final class DynamicQueries {
     }
 
     /**
-     * Begins to ask.
+     * Starts a dynamic query by sending the probes.
      *
-     * @param ultrapeers the neighbours that are asked, in any order
-     * @return whether it has; else there are too many questions
+     * @param ultrapeers the neighbours to query, in any order
+     * @return false if too many dynamic queries are already running
      */
     boolean begin(
             Query query,
@@ -84,7 +89,9 @@ final class DynamicQueries {
         env.out(new OverlayOutput.Send<>(peer, one.query.over(ttl, one.query.hops())));
     }
 
-    /** How many a query reaches by one neighbour, where all have so many. */
+    /**
+     * Estimates how many hosts a query reaches through one neighbour, assuming that all hosts have the given degree.
+     */
     private static double hosts(int degree, int ttl) {
         double all = 0;
         for (int i = 0; i < ttl; i++) {
@@ -93,7 +100,7 @@ final class DynamicQueries {
         return all;
     }
 
-    /** Answers have come. */
+    /** Counts results that have arrived for a query. */
     void answered(Guid guid, int results) {
         Asking one = asking.get(guid);
         if (one != null) {
@@ -101,12 +108,12 @@ final class DynamicQueries {
         }
     }
 
-    /** A neighbour is gone. */
+    /** Removes a disconnected neighbour from all running queries. */
     void gone(int peer) {
         asking.values().forEach(one -> one.left.remove(/* element */ (Integer) peer));
     }
 
-    /** Asks the next neighbours where there are too few answers yet. */
+    /** Sends each due query to its next neighbour, or ends it if it has enough results or cannot go further. */
     void tick(int degree, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         for (Iterator<Asking> all = asking.values().iterator(); all.hasNext(); ) {
             Asking one = all.next();
@@ -123,7 +130,9 @@ final class DynamicQueries {
         }
     }
 
-    /** As far as it takes to have enough when all who are left are asked alike. */
+    /**
+     * Returns the lowest TTL that is expected to yield enough results if all remaining neighbours are queried with it.
+     */
     private int ttl(Asking one, int degree) {
         double hitsOfHost = Math.max(0.5, one.hits) / one.hosts;
         double wanted = (one.enough - one.hits) / hitsOfHost / one.left.size();

@@ -20,15 +20,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as bytes. What is read and written again is the same bytes. Numbers are little-endian but for IP addresses and
- * the flags of queries.
+ * The encoder and decoder of Gnutella messages. Decoding and re-encoding a message yields the same bytes. Numbers are
+ * little-endian, except for IP addresses and the flags of a query.
  */
 public final class GnutellaCodec {
-    /** What all messages begin with. */
+    /** The length of the header that starts every message. */
     public static final int HEADER_BYTES = 23;
-    /** The most that follows the header: gtk-gnutella ends links over which more comes. */
+    /** The maximum payload length. gtk-gnutella closes a connection that carries a longer payload. */
     public static final int PAYLOAD_BYTES_MAX = 65_535;
-    /** The longest text of a query. */
+    /** The maximum length of the search text of a query. */
     public static final int QUERY_TEXT_BYTES_MAX = 256;
 
     static final int PING = 0x00;
@@ -50,7 +50,7 @@ public final class GnutellaCodec {
 
     private GnutellaCodec() {}
 
-    /** The type's byte. */
+    /** Returns the payload type byte of a message. */
     public static int typeOf(GnutellaMessage message) {
         return switch (message) {
             case Ping m -> PING;
@@ -65,7 +65,7 @@ public final class GnutellaCodec {
         };
     }
 
-    /** How many bytes the message has with its header. */
+    /** Returns the encoded length of a message in bytes, including the header. */
     public static int sizeOf(GnutellaMessage message) {
         return HEADER_BYTES
                 + switch (message) {
@@ -89,21 +89,21 @@ public final class GnutellaCodec {
         return size;
     }
 
-    /** What a result adds to an answer. */
+    /** Returns the number of bytes that a result adds to a QueryHit. */
     static int sizeOf(Result result) {
         return RESULT_HEAD_BYTES + result.name().length() + result.extensions().length() + 2;
     }
 
     /**
-     * The bytes of a message.
+     * Encodes a message.
      *
-     * @throws IllegalArgumentException where a field does not fit
+     * @throws IllegalArgumentException if a value does not fit into its field
      */
     public static Bytes encode(GnutellaMessage message) {
         int size = sizeOf(message);
         if (size - HEADER_BYTES > PAYLOAD_BYTES_MAX) {
-            throw new IllegalArgumentException("a message has up to " + PAYLOAD_BYTES_MAX
-                    + " bytes after its header, not " + (size - HEADER_BYTES));
+            throw new IllegalArgumentException("the payload of a message must be at most " + PAYLOAD_BYTES_MAX
+                    + " bytes, not " + (size - HEADER_BYTES));
         }
         ByteBuffer out = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
         putGuid(out, message.guid());
@@ -169,11 +169,12 @@ public final class GnutellaCodec {
     }
 
     /**
-     * Takes the next message from a connection's bytes.
+     * Decodes the next message from the bytes received on a connection.
      *
-     * @param in little-endian or not: left as it was; its position moves behind the message
-     * @return null where more bytes have to come first, and then nothing is taken
-     * @throws IllegalArgumentException where no honest peer sends this: the stream is out of step
+     * @param in the received bytes; the buffer's byte order is ignored and unchanged, and its position advances past
+     *     the message
+     * @return the message, or null if it is incomplete, in which case nothing is consumed
+     * @throws IllegalArgumentException if the message is malformed, which means that the stream has lost its framing
      */
     public static @Nullable GnutellaMessage read(ByteBuffer in) {
         if (in.remaining() < HEADER_BYTES) {
@@ -253,12 +254,13 @@ public final class GnutellaCodec {
             need(in, RESET_BYTES - 1, RESET_BYTES - 1, "a reset");
             long slots = u32(in);
             if (Long.bitCount(slots) != 1 || slots > SLOTS_MAX) {
-                throw new IllegalArgumentException("a route table has a power of two of slots, not " + slots);
+                throw new IllegalArgumentException("the size of a route table must be a power of two, not " + slots);
             }
             return new RouteReset(guid, ttl, hops, slots, u8(in));
         }
         if (variant != 1) {
-            throw new IllegalArgumentException("a route table message is a reset (0) or a patch (1), not " + variant);
+            throw new IllegalArgumentException(
+                    "the variant of a route table message must be 0 (reset) or 1 (patch), not " + variant);
         }
         need(in, PATCH_HEAD_BYTES - 1, "a patch");
         return new RoutePatch(guid, ttl, hops, u8(in), u8(in), u8(in), u8(in), rest(in));
@@ -270,8 +272,8 @@ public final class GnutellaCodec {
 
     private static void need(ByteBuffer in, int bytesMin, int bytesMax, String what) {
         if (in.remaining() < bytesMin || in.remaining() > bytesMax) {
-            throw new IllegalArgumentException(what + " has a bad length: " + in.remaining() + " bytes are left where "
-                    + (in.remaining() < bytesMin ? "at least " + bytesMin : "at most " + bytesMax) + " belong");
+            throw new IllegalArgumentException(what + " has a bad length: " + in.remaining() + " bytes remain, but "
+                    + (in.remaining() < bytesMin ? "at least " + bytesMin : "at most " + bytesMax) + " are expected");
         }
     }
 
@@ -282,7 +284,7 @@ public final class GnutellaCodec {
     private static void putText(ByteBuffer out, Bytes text) {
         for (byte b : text.shared()) {
             if (b == 0) {
-                throw new IllegalArgumentException("a text contains NUL, which would end it");
+                throw new IllegalArgumentException("a text field must not contain a NUL byte");
             }
         }
         put(out, text);
@@ -314,7 +316,7 @@ public final class GnutellaCodec {
 
     private static void putIp(ByteBuffer out, Endpoint address) {
         if (!address.ip().v4()) {
-            throw new IllegalArgumentException("Gnutella's addresses are IPv4, not " + address);
+            throw new IllegalArgumentException("Gnutella supports only IPv4 addresses, not " + address);
         }
         out.put(address.ip().toArray());
     }
@@ -365,6 +367,6 @@ public final class GnutellaCodec {
                 return text;
             }
         }
-        throw new IllegalArgumentException(what + " has a text that no NUL ends");
+        throw new IllegalArgumentException(what + " has a text field without a terminating NUL");
     }
 }

@@ -3,33 +3,36 @@ package dev.starling.gnutella;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 
-/** What a servent is told to do. */
+/** A command from the application to a servent. */
 public sealed interface GnutellaCommand {
     /**
-     * Ask the network for files.
+     * Searches the network for files.
      *
-     * @param guid a new one: hits name it
-     * @param text words, up to {@link GnutellaCodec#QUERY_TEXT_BYTES_MAX} bytes, without NUL
+     * @param guid a new GUID, which the hits will carry
+     * @param text the search words, at most {@link GnutellaCodec#QUERY_TEXT_BYTES_MAX} bytes and without NUL
      */
     record Search(Guid guid, Bytes text) implements GnutellaCommand {}
 
     /**
-     * Ask who is there.
+     * Sends a Ping to discover servents.
      *
-     * @param guid a new one: pongs name it
-     * @param ttl over how many links, up to the configured TTL
+     * @param guid a new GUID, which the Pongs will carry
+     * @param ttl the number of links that the Ping may cross, capped at the configured TTL
      */
     record Discover(Guid guid, int ttl) implements GnutellaCommand {}
 
     /**
-     * Ask a servent that cannot be reached to open a connection.
+     * Sends a Push, which asks a firewalled servent to open a connection.
      *
-     * @param servent as its hit said
-     * @param index of the file
-     * @param address whom it should connect to
+     * @param servent the servent id from the QueryHit
+     * @param index the index of the file
+     * @param address the address to which the servent should connect
      */
     record AskPush(Guid guid, Guid servent, long index, Endpoint address) implements GnutellaCommand {}
 
-    /** A link is up to a peer whose handshake said what it is; in protocol 0.6 this stands for {@code LinkUp}. */
+    /**
+     * Reports a new link to a peer whose role is known from the handshake. In protocol 0.6 this replaces
+     * {@code LinkUp}.
+     */
     record Meet(int peer, GnutellaConfig.Role role) implements GnutellaCommand {}
 }

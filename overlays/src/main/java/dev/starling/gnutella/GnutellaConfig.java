@@ -3,19 +3,20 @@ package dev.starling.gnutella;
 import java.time.Duration;
 
 /**
- * What a servent does and what it remembers.
+ * The parameters of a Gnutella servent.
  *
- * @param role what it is
- * @param ttl of own messages: 7 in protocol 0.4, up to X-Max-TTL (3 or 4) among ultrapeers
- * @param hopsMax the most that TTL and hops may sum up to: 7
- * @param ttlAcceptedMax messages to all with a higher TTL are dropped: 15
- * @param routesMax guids that are remembered, for pings, for queries and for servents
- * @param routeAge for how long: about ten minutes
- * @param neighboursMax links; further ones are ignored
- * @param resultsMax files that a query is answered with, up to 255
- * @param pingEvery how often protocol 0.4 pings all others; zero for only when told to
- * @param pongs what ultrapeers do instead
- * @param tables how query routing tables are
+ * @param role the role of the servent
+ * @param ttl the TTL of messages that the servent originates: 7 in protocol 0.4, and at most X-Max-TTL (3 or 4) among
+ *     ultrapeers
+ * @param hopsMax the maximum sum of TTL and hops; 7 by default
+ * @param ttlAcceptedMax the TTL above which a Ping or Query is dropped; 15 by default
+ * @param routesMax the capacity of each of the GUID routing tables for pings, queries and servents
+ * @param routeAge how long a GUID route is remembered; about ten minutes by default
+ * @param neighboursMax the maximum number of links; further links are ignored
+ * @param resultsMax the maximum number of results for one query, at most 255
+ * @param pingEvery the interval between broadcast Pings in protocol 0.4, or zero to ping only on command
+ * @param pongs the parameters of pong caching, which ultrapeers use instead of broadcast Pings
+ * @param tables the parameters of the query routing (QRP) tables
  */
 public record GnutellaConfig(
         Role role,
@@ -29,63 +30,67 @@ public record GnutellaConfig(
         Duration pingEvery,
         PongCaching pongs,
         RouteTables tables) {
-    /** What a servent is. */
+    /** The role of a servent in the network. */
     public enum Role {
-        /** Protocol 0.4: all are equal. */
+        /** A servent of protocol 0.4, in which all peers are equal. */
         SERVENT,
-        /** Protocol 0.6: relays, for itself and its leaves. */
+        /** An ultrapeer of protocol 0.6, which relays messages for itself and its leaves. */
         ULTRAPEER,
-        /** Protocol 0.6: has some ultrapeers and relays nothing. */
+        /** A leaf of protocol 0.6, which connects to a few ultrapeers and relays nothing. */
         LEAF
     }
 
     /**
-     * Pong caching.
+     * The parameters of pong caching.
      *
-     * @param kept pongs of each neighbour: 10
-     * @param answered pongs that answer a ping: 10
-     * @param answerEvery a neighbour's pings are answered at most so often: 1 s
-     * @param pingEvery neighbours are pinged so often: 3 s
+     * @param kept the number of Pongs cached per neighbour; 10 by default
+     * @param answered the number of Pongs sent in response to a Ping; 10 by default
+     * @param answerEvery the minimum interval between responses to one neighbour's Pings; 1 s by default
+     * @param pingEvery the interval between Pings to the neighbours; 3 s by default
      */
     public record PongCaching(int kept, int answered, Duration answerEvery, Duration pingEvery) {
-        /** As deployed. */
+        /** The values that deployed servents use. */
         public static final PongCaching DEFAULT = new PongCaching(10, 10, Duration.ofSeconds(1), Duration.ofSeconds(3));
 
         public PongCaching {
             if (kept < 1 || answered < 1 || answerEvery.isNegative() || !pingEvery.isPositive()) {
-                throw new IllegalArgumentException("pong caching takes 1 pong and more and a positive interval, not "
-                        + kept + ", " + answered + ", " + answerEvery + ", " + pingEvery);
+                throw new IllegalArgumentException(
+                        "pong counts and pingEvery must be positive, and answerEvery must not be negative: kept " + kept
+                                + ", answered " + answered + ", answerEvery " + answerEvery + ", pingEvery "
+                                + pingEvery);
             }
         }
     }
 
     /**
-     * Query routing tables.
+     * The parameters of the query routing (QRP) tables.
      *
-     * @param slots a power of two; 65,536 is customary
-     * @param infinity the value of a slot without words: 7 for leaves
-     * @param pieceBytes data in one patch message: up to 4,096
+     * @param slots the table size, a power of two; 65,536 is customary
+     * @param infinity the value of a slot to which no word hashes; 7 for leaves
+     * @param pieceBytes the number of data bytes in one PATCH message, at most 4,096
      */
     public record RouteTables(int slots, int infinity, int pieceBytes) {
-        /** As deployed. */
+        /** The values that deployed servents use. */
         public static final RouteTables DEFAULT = new RouteTables(65_536, 7, 4_096);
 
-        /** The largest table of a neighbour that is taken, and of our own: what gtk-gnutella grows its tables to. */
+        /**
+         * The maximum size of the local table and of a neighbour's table. gtk-gnutella grows its tables to this size.
+         */
         static final int SLOTS_MAX = 1 << 21;
 
         public RouteTables {
             if (Integer.bitCount(slots) != 1 || slots < 8 || slots > SLOTS_MAX) {
                 throw new IllegalArgumentException(
-                        "a route table has a power of two of slots, from 8 to " + SLOTS_MAX + ", not " + slots);
+                        "the size of a route table must be a power of two from 8 to " + SLOTS_MAX + ", not " + slots);
             }
             if (infinity < 2 || infinity > 8 || pieceBytes < 1 || pieceBytes > 4_096) {
-                throw new IllegalArgumentException("infinity is from 2 to 8 and a piece has 1 to 4,096 bytes, not "
+                throw new IllegalArgumentException("infinity must be from 2 to 8 and pieceBytes from 1 to 4,096, not "
                         + infinity + " and " + pieceBytes);
             }
         }
     }
 
-    /** Protocol 0.4. */
+    /** The defaults for a servent of protocol 0.4. */
     public static final GnutellaConfig SERVENT = new GnutellaConfig(
             Role.SERVENT,
             7,
@@ -99,10 +104,10 @@ public record GnutellaConfig(
             PongCaching.DEFAULT,
             RouteTables.DEFAULT);
 
-    /** Protocol 0.6, an ultrapeer. */
+    /** The defaults for an ultrapeer of protocol 0.6. */
     public static final GnutellaConfig ULTRAPEER = SERVENT.role(Role.ULTRAPEER).ttl(4);
 
-    /** Protocol 0.6, a leaf. */
+    /** The defaults for a leaf of protocol 0.6. */
     public static final GnutellaConfig LEAF = SERVENT.role(Role.LEAF).ttl(4);
 
     public GnutellaConfig {
@@ -111,15 +116,16 @@ public record GnutellaConfig(
                     + ", " + hopsMax + ", " + ttlAcceptedMax);
         }
         if (routesMax < 1 || neighboursMax < 1 || resultsMax < 1 || resultsMax > 255) {
-            throw new IllegalArgumentException("limits start at 1, and an answer has up to 255 results, not "
-                    + routesMax + ", " + neighboursMax + ", " + resultsMax);
+            throw new IllegalArgumentException("limits must be at least 1, and resultsMax at most 255: routesMax "
+                    + routesMax + ", neighboursMax " + neighboursMax + ", resultsMax " + resultsMax);
         }
         if (!routeAge.isPositive() || pingEvery.isNegative()) {
-            throw new IllegalArgumentException("durations are positive, not " + routeAge + " and " + pingEvery);
+            throw new IllegalArgumentException("routeAge must be positive and pingEvery must not be negative: routeAge "
+                    + routeAge + ", pingEvery " + pingEvery);
         }
     }
 
-    /** The same in another role. */
+    /** Returns a copy with the given role. */
     public GnutellaConfig role(Role other) {
         return new GnutellaConfig(
                 other,
@@ -135,7 +141,7 @@ public record GnutellaConfig(
                 tables);
     }
 
-    /** The same with another TTL for own messages. */
+    /** Returns a copy with the given TTL for originated messages. */
     public GnutellaConfig ttl(int links) {
         return new GnutellaConfig(
                 role,
@@ -151,19 +157,19 @@ public record GnutellaConfig(
                 tables);
     }
 
-    /** The same with room for another number of neighbours. */
+    /** Returns a copy with the given maximum number of neighbours. */
     public GnutellaConfig neighboursMax(int links) {
         return new GnutellaConfig(
                 role, ttl, hopsMax, ttlAcceptedMax, routesMax, routeAge, links, resultsMax, pingEvery, pongs, tables);
     }
 
-    /** The same with another memory for guids. */
+    /** Returns a copy with the given capacity and lifetime for GUID routes. */
     public GnutellaConfig routes(int max, Duration age) {
         return new GnutellaConfig(
                 role, ttl, hopsMax, ttlAcceptedMax, max, age, neighboursMax, resultsMax, pingEvery, pongs, tables);
     }
 
-    /** The same with pings of its own; zero for none. */
+    /** Returns a copy with the given interval between broadcast Pings; zero disables them. */
     public GnutellaConfig pingEvery(Duration interval) {
         return new GnutellaConfig(
                 role,
@@ -179,7 +185,7 @@ public record GnutellaConfig(
                 tables);
     }
 
-    /** The same with other pong caching. */
+    /** Returns a copy with the given pong caching parameters. */
     public GnutellaConfig pongs(PongCaching other) {
         return new GnutellaConfig(
                 role,
@@ -195,7 +201,7 @@ public record GnutellaConfig(
                 tables);
     }
 
-    /** The same with other query routing tables. */
+    /** Returns a copy with the given query routing parameters. */
     public GnutellaConfig tables(RouteTables other) {
         return new GnutellaConfig(
                 role,

@@ -2,20 +2,23 @@ package dev.starling.gnutella;
 
 import dev.starling.core.Endpoint;
 
-/** What a servent tells. */
+/** An event that a servent reports to the application. */
 public sealed interface GnutellaEvent {
-    /** A peer is there: an answer to our Ping, or to nobody's. */
+    /** A Pong has arrived in response to a Ping of this servent. */
     record PeerFound(Guid ping, Endpoint address, long files, long kilobytes, int hops) implements GnutellaEvent {}
 
-    /** A query of somebody else came for the first time, and so many files were found for it. */
+    /** Another servent's query has arrived for the first time, and {@code found} local files match it. */
     record Asked(GnutellaMessage.Query query, int found) implements GnutellaEvent {}
 
-    /** Somebody has what we search. */
+    /** A QueryHit has arrived for a search of this servent. */
     record Hit(GnutellaMessage.QueryHit hit) implements GnutellaEvent {}
 
-    /** Somebody who cannot reach us wants this file: connect there and say {@code GIV}. */
+    /**
+     * A Push has arrived from a peer that cannot reach this servent. The application should connect to the address and
+     * send {@code GIV} for the file.
+     */
     record PushAsked(long index, Endpoint address) implements GnutellaEvent {}
 
-    /** A neighbour breaks the protocol so that its connection makes no sense any more: close it. */
+    /** A neighbour has violated the protocol so badly that the application should close the connection. */
     record Broken(int peer, String reason) implements GnutellaEvent {}
 }

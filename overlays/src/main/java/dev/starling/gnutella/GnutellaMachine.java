@@ -20,24 +20,30 @@ import dev.starling.gnutella.GnutellaMessage.RouteReset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A servent of protocol 0.4, an ultrapeer or a leaf of 0.6, as its configuration says: see the package. */
+/**
+ * The state machine of a Gnutella servent. Depending on its configuration, it is a servent of protocol 0.4, or an
+ * ultrapeer or leaf of protocol 0.6. The package documentation describes the routing.
+ */
 public final class GnutellaMachine
         implements Machine<
                 OverlayInput<GnutellaMessage, GnutellaCommand>, OverlayOutput<GnutellaMessage, GnutellaEvent>> {
-    /** Where the way back ends: with us. */
+    /** The route of a GUID that this servent originated. */
     private static final int SELF = -1;
 
-    /** What a servent says of itself, which may change while it is there. */
+    /** The properties of the local servent that may change while it runs. */
     public interface Self {
-        /** Where it serves files. */
+        /** Returns the address at which the servent serves files. */
         Endpoint address();
 
-        /** Whether nobody can connect to it: who wants a file asks it to connect. */
+        /** Returns whether the servent cannot accept connections, so that downloaders must send a Push. */
         default boolean firewalled() {
             return false;
         }
 
-        /** Whether it asks its neighbours one after another, as modern ultrapeers do, and not all at once. */
+        /**
+         * Returns whether the servent uses dynamic querying, as modern ultrapeers do, instead of querying all
+         * neighbours at once.
+         */
         default boolean asksInTurn() {
             return false;
         }
@@ -59,17 +65,17 @@ public final class GnutellaMachine
     private int rejected;
 
     /**
-     * A servent.
+     * Creates a servent with a fixed address.
      *
-     * @param servent its own id, which pushes name
-     * @param address where it serves files
-     * @param neighbours the links that are up from the start, to peers of protocol 0.4
+     * @param servent the servent id, to which Push messages are addressed
+     * @param address the address at which it serves files
+     * @param neighbours the protocol 0.4 peers whose links are up from the start
      */
     public GnutellaMachine(GnutellaConfig config, Guid servent, Endpoint address, Library library, int... neighbours) {
         this(config, servent, () -> address, library, neighbours);
     }
 
-    /** The same for one who learns about itself. */
+    /** Creates a servent whose address and firewall status may change while it runs. */
     public GnutellaMachine(GnutellaConfig config, Guid servent, Self self, Library library, int... neighbours) {
         this.config = config;
         this.servent = servent;
@@ -84,22 +90,22 @@ public final class GnutellaMachine
         pingAtNs = config.pingEvery().isZero() ? Env.NEVER : config.pingEvery().toNanos();
     }
 
-    /** How many messages came again and were dropped. */
+    /** Returns the number of messages dropped as duplicates. */
     public int duplicates() {
         return duplicates;
     }
 
-    /** How many answers found no way back. */
+    /** Returns the number of responses and Push messages dropped for lack of a route. */
     public int unrouted() {
         return unrouted;
     }
 
-    /** How many messages no honest peer sends. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** How many guids of queries and pings are remembered. */
+    /** Returns the number of remembered Query and Ping GUIDs. */
     int routes() {
         return pings.size() + queries.size();
     }
@@ -163,8 +169,8 @@ public final class GnutellaMachine
 
     private void search(Guid guid, Bytes text, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (text.length() > GnutellaCodec.QUERY_TEXT_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "a query has up to " + GnutellaCodec.QUERY_TEXT_BYTES_MAX + " bytes of text, not " + text.length());
+            throw new IllegalArgumentException("the text of a query must be at most "
+                    + GnutellaCodec.QUERY_TEXT_BYTES_MAX + " bytes, not " + text.length());
         }
         if (queries.add(guid, SELF, env.nowNs())) {
             int flags = config.role() == Role.SERVENT ? 0 : Query.FLAGS;
@@ -242,7 +248,7 @@ public final class GnutellaMachine
         if (!found.isEmpty()) {
             answer(from, query, found, env);
         }
-        // A leaf's query begins here: its way to the ultrapeer does not count.
+        // The ultrapeer originates a leaf's query, so the hop from the leaf does not count.
         if (config.role() == Role.ULTRAPEER && peers.isLeaf(from)) {
             queryOn(query.over(config.ttl(), 0), from, env);
         } else if (config.role() != Role.LEAF) {
@@ -252,7 +258,7 @@ public final class GnutellaMachine
 
     private void answer(
             int from, Query query, List<Result> found, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        // One link more than needed: a leaf's query was counted from its ultrapeer on.
+        // Allow one extra hop, because the hop count of a leaf's query starts at its ultrapeer.
         int back = Math.min(config.hopsMax(), query.hops() + 2);
         List<Result> part = new ArrayList<>();
         int bytes = 0;
@@ -273,16 +279,19 @@ public final class GnutellaMachine
         return new QueryHit(query.guid(), ttl, 0, self.address(), SPEED_KBPS, List.copyOf(results), vendor(), servent);
     }
 
-    /** Further results follow in answers of their own: programs of the time end links over messages beyond 4 KiB. */
+    /**
+     * The maximum size of the results in one QueryHit. Further results go into further messages, because servents of
+     * that era close the connection on messages above 4 KiB.
+     */
     private static final int ANSWER_BYTES_MAX = 4_000;
 
-    /** What 0.4 programs of a modem said. */
+    /** The speed that 0.4 servents on a modem reported. */
     private static final long SPEED_KBPS = 56;
 
-    /** Starling's vendor code with flags of which none is valid. */
+    /** Starling's vendor code, followed by flags that are all marked as not meaningful. */
     private static final Bytes VENDOR = Bytes.concat(Bytes.utf8("STAR"), Bytes.of((byte) 2, (byte) 0, (byte) 0));
 
-    /** The same with the flag that says "ask me to connect". */
+    /** Starling's vendor code with the push flag set. */
     private static final Bytes VENDOR_FIREWALLED =
             Bytes.concat(Bytes.utf8("STAR"), Bytes.of((byte) 2, (byte) 1, (byte) 1));
 
@@ -293,7 +302,10 @@ public final class GnutellaMachine
         return self.firewalled() ? VENDOR_FIREWALLED : VENDOR;
     }
 
-    /** Sends a query to all who should see it; those of protocol 0.4 are all others. */
+    /**
+     * Forwards a query to the neighbours that should receive it. In protocol 0.4, these are all neighbours except the
+     * sender.
+     */
     private void queryOn(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() != Role.SERVENT) {
             tiers.queryOn(query, from, env);
@@ -344,7 +356,7 @@ public final class GnutellaMachine
         }
     }
 
-    /** Sends an answer on to where its question came from. */
+    /** Routes a response to the neighbour from which its request came. */
     private void back(
             int from,
             int to,

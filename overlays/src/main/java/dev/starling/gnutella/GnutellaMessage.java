@@ -9,31 +9,33 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A message, also called a descriptor. All have a header of 23 bytes: guid, type, TTL, hops, length of what follows.
+ * A Gnutella message, also called a descriptor. Every message has a 23-byte header with the GUID, payload type, TTL,
+ * hops and payload length.
  *
- * <p>{@code ttl} is how many links it may still cross, the one it is sent over included; {@code hops} how many it had
- * crossed before. Addresses are IPv4. Text is bytes: protocol 0.4 says nothing of an encoding, today it is UTF-8.
+ * <p>{@code ttl} is the number of links that the message may still cross, including the current one; {@code hops} is
+ * the number that it crossed before. Addresses are IPv4. Text is held as bytes, because protocol 0.4 specifies no
+ * encoding; current servents use UTF-8.
  */
 public sealed interface GnutellaMessage {
-    /** The most a byte says of TTL and hops. */
+    /** The largest TTL or hop count, each of which is one byte. */
     int HOPS_MAX = 255;
 
-    /** Names the message, and ties answers to it. */
+    /** Returns the GUID, which identifies the message and links responses to it. */
     Guid guid();
 
-    /** How many links it may still cross. */
+    /** Returns the number of links that the message may still cross. */
     int ttl();
 
-    /** How many links it has crossed. */
+    /** Returns the number of links that the message has crossed. */
     int hops();
 
-    /** The same, changed for another link. */
+    /** Returns a copy with the given TTL and hop count, for forwarding. */
     GnutellaMessage over(int newTtl, int newHops);
 
     /**
-     * Who is there?
+     * A Ping, which discovers servents.
      *
-     * @param extensions empty, or one block of GGEP
+     * @param extensions empty, or one GGEP block
      */
     record Ping(Guid guid, int ttl, int hops, Bytes extensions) implements GnutellaMessage {
         @Override
@@ -43,11 +45,11 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * I am, or somebody I know of.
+     * A Pong, which describes the responding servent or another servent known to it.
      *
-     * @param files how many it shares
-     * @param kilobytes how much that is
-     * @param extensions empty, or one block of GGEP
+     * @param files the number of shared files
+     * @param kilobytes the total size of the shared files
+     * @param extensions empty, or one GGEP block
      */
     record Pong(Guid guid, int ttl, int hops, Endpoint address, long files, long kilobytes, Bytes extensions)
             implements GnutellaMessage {
@@ -58,10 +60,11 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * The connection is about to be closed.
+     * A Bye, which announces that the connection is about to be closed.
      *
-     * @param code as in mail and HTTP: 2xx all is well, 4xx your fault, 5xx mine
-     * @param text for people, without NUL
+     * @param code a status code as in SMTP and HTTP: 2xx for a normal close, 4xx for the receiver's fault, 5xx for the
+     *     sender's
+     * @param text a human-readable reason, without NUL
      */
     record Bye(Guid guid, int ttl, int hops, int code, Bytes text) implements GnutellaMessage {
         @Override
@@ -71,15 +74,15 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * Who has this?
+     * A Query, which searches for files.
      *
-     * @param flags the first two bytes, big-endian. With the top bit set they are flags; else, byte-swapped, the least
-     *     speed in kbit/s that an answer should have
-     * @param text words, without NUL
-     * @param extensions what follows the NUL
+     * @param flags the first two payload bytes, big-endian. If the top bit is set they are flags; otherwise they are,
+     *     byte-swapped, the minimum speed of responding servents in kbit/s
+     * @param text the search words, without NUL
+     * @param extensions the bytes after the terminating NUL
      */
     record Query(Guid guid, int ttl, int hops, int flags, Bytes text, Bytes extensions) implements GnutellaMessage {
-        /** The plain modern value of the flags. */
+        /** The flags of a modern query without any options. */
         public static final int FLAGS = 0x8000;
 
         @Override
@@ -89,13 +92,14 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * I do.
+     * A QueryHit, which lists the files that match a Query.
      *
-     * @param address where the files are to be had
-     * @param speedKbps in kbit/s, as the user said
-     * @param results up to 255
-     * @param vendor what follows the results: empty in protocol 0.4, then vendor code, flags and private data
-     * @param servent names the answering program, for {@link Push}
+     * @param address the address at which the files are served
+     * @param speedKbps the speed in kbit/s, as configured by the user
+     * @param results at most 255 results
+     * @param vendor the bytes after the results: empty in protocol 0.4, otherwise the vendor code, flags and private
+     *     data
+     * @param servent the id of the responding servent, for use in a {@link Push}
      */
     record QueryHit(
             Guid guid,
@@ -112,25 +116,28 @@ public sealed interface GnutellaMessage {
             return new QueryHit(guid, newTtl, newHops, address, speedKbps, results, vendor, servent);
         }
 
-        /** Whether the one who answers says that nobody can connect to it. Behind the vendor's code stand a length and two bytes: the value, and whether it is one. */
+        /**
+         * Returns whether the responding servent reports that it cannot accept connections. The vendor code is followed
+         * by a length and two flag bytes, which hold the push flag and whether that flag is meaningful.
+         */
         public boolean firewalled() {
             return vendor.length() > 6 && vendor.at(4) >= 2 && (vendor.at(5) & vendor.at(6) & 1) != 0;
         }
     }
 
     /**
-     * A file that fits.
+     * A file that matches a query.
      *
-     * @param index its number at the servent that has it
-     * @param size in bytes, below 2^32
-     * @param name without NUL
-     * @param extensions between the two NULs behind the name, without NUL
+     * @param index the file's index at the servent that shares it
+     * @param size the size in bytes, below 2^32
+     * @param name the file name, without NUL
+     * @param extensions the bytes between the two NULs after the name
      */
     record Result(long index, long size, Bytes name, Bytes extensions) {
         private static final String SHA_1 = "urn:sha1:";
         private static final int SHA_1_CHARS = 32;
 
-        /** The SHA-1 of the whole file, where the answer names one. */
+        /** Returns the SHA-1 digest of the whole file, if the extensions contain one. */
         public Optional<Bytes> sha1() {
             String text = new String(extensions.shared(), StandardCharsets.ISO_8859_1);
             int at = text.indexOf(SHA_1);
@@ -145,19 +152,19 @@ public sealed interface GnutellaMessage {
             }
         }
 
-        /** How a file is named by its SHA-1. */
+        /** Returns the {@code urn:sha1:} URN for a SHA-1 digest. */
         public static String urn(Bytes sha1) {
             return SHA_1 + Multibase.BASE32_UPPER.encodeDigits(sha1);
         }
     }
 
     /**
-     * Open a connection to me and give me this file: I cannot reach you.
+     * A Push, which asks a firewalled servent to open a connection and upload a file.
      *
-     * @param servent whom this is for
-     * @param index of the file
-     * @param address whom to connect to
-     * @param extensions empty, or one block of GGEP
+     * @param servent the id of the firewalled servent
+     * @param index the index of the file
+     * @param address the address to connect to
+     * @param extensions empty, or one GGEP block
      */
     record Push(Guid guid, int ttl, int hops, Guid servent, long index, Endpoint address, Bytes extensions)
             implements GnutellaMessage {
@@ -168,10 +175,10 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * My query routing table begins anew: empty.
+     * A QRP RESET, which replaces the sender's query routing table with an empty one.
      *
-     * @param slots a power of two
-     * @param infinity the value of a slot that no word hashes to
+     * @param slots the table size, a power of two
+     * @param infinity the value of a slot to which no word hashes
      */
     record RouteReset(Guid guid, int ttl, int hops, long slots, int infinity) implements GnutellaMessage {
         @Override
@@ -181,12 +188,12 @@ public sealed interface GnutellaMessage {
     }
 
     /**
-     * A piece of what has changed in my query routing table.
+     * A QRP PATCH, which carries one part of an update to the sender's query routing table.
      *
-     * @param sequence from 1 on
-     * @param count how many pieces there are
-     * @param compressor 0 none, 1 zlib over all pieces
-     * @param bits a slot: 8, 4 or 1
+     * @param sequence the number of this part, starting at 1
+     * @param count the total number of parts
+     * @param compressor 0 for none, or 1 for zlib over all parts
+     * @param bits the number of bits per slot: 8, 4 or 1
      */
     record RoutePatch(Guid guid, int ttl, int hops, int sequence, int count, int compressor, int bits, Bytes data)
             implements GnutellaMessage {
@@ -196,7 +203,7 @@ public sealed interface GnutellaMessage {
         }
     }
 
-    /** A message of another type: vendor messages (0x31, 0x32) and what is yet to come. */
+    /** A message of any other type, such as a vendor message (0x31, 0x32) or a future extension. */
     record Other(Guid guid, int ttl, int hops, int type, Bytes payload) implements GnutellaMessage {
         @Override
         public Other over(int newTtl, int newHops) {

@@ -3,18 +3,18 @@ package dev.starling.gnutella;
 import java.util.random.RandomGenerator;
 
 /**
- * The 16 bytes that name a message, or a servent.
+ * A 16-byte GUID that identifies a message or a servent.
  *
  * @param high the first eight bytes, big-endian
- * @param low the last eight
+ * @param low the last eight bytes, big-endian
  */
 public record Guid(long high, long low) {
-    /** Byte 8 is 0xFF and byte 15 is 0 in those of programs that know more than protocol 0.4. */
+    /** Servents newer than protocol 0.4 set byte 8 of a GUID to 0xFF and byte 15 to 0. */
     private static final long MODERN = 0xff00_0000_0000_0000L;
 
     private static final long FREE = 0x00ff_ffff_ffff_ff00L;
 
-    /** A new one. */
+    /** Returns a random GUID that is marked as coming from a modern servent. */
     public static Guid random(RandomGenerator random) {
         return new Guid(random.nextLong(), (random.nextLong() & FREE) | MODERN);
     }
@@ -24,12 +24,12 @@ public record Guid(long high, long low) {
         return (int) (mixed(high, low) >>> 32);
     }
 
-    /** The upper half depends on all bits. */
+    /** Hashes a GUID so that the upper half of the result depends on all its bits. */
     static long mixed(long high, long low) {
         return (high ^ Long.rotateLeft(low, 29)) * 0x9e3779b97f4a7c15L;
     }
 
-    /** Hexadecimal, as in {@code GIV} lines. */
+    /** Returns the GUID in hexadecimal, as used in {@code GIV} lines. */
     @Override
     public String toString() {
         return String.format("%016x%016x", high, low);

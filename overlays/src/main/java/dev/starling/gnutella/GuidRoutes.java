@@ -3,11 +3,12 @@ package dev.starling.gnutella;
 import java.util.Arrays;
 
 /**
- * Where guids came from: the duplicates' memory and the way back in one. Forgets what is too old, and the oldest when full.
- * Arrays without an object an entry, since a crowd has many of these.
+ * A routing table that maps each GUID to the neighbour that sent it. It serves both to detect duplicates and to route
+ * responses along the reverse path. Entries expire with age, and the oldest is evicted when the table is full. The
+ * table uses parallel arrays instead of entry objects, because a simulation holds many tables.
  */
 final class GuidRoutes {
-    /** The answer where nothing is known. */
+    /** The result of a lookup that finds no route. */
     static final int NONE = Integer.MIN_VALUE;
 
     private static final int CAPACITY_MIN = 4;
@@ -16,7 +17,7 @@ final class GuidRoutes {
 
     private final int max;
     private final long ageMaxNs;
-    /** A ring in the order of arrival; its capacity is a power of two, or 0 at first. */
+    /** A ring buffer in arrival order. Its capacity is a power of two, or 0 initially. */
     private long[] high = NO_LONGS;
 
     private long[] low = NO_LONGS;
@@ -24,12 +25,16 @@ final class GuidRoutes {
     private int[] peer = NO_INTS;
     private int oldest;
     private int size;
-    /** Open addressing over places in the ring plus one; 0 where nothing is. */
+    /** An open-addressing hash table whose entries are ring positions plus one; 0 marks an empty slot. */
     private int[] index = NO_INTS;
-    /** Strangers choose guids: without it they could choose those that collide. */
+    /** The secret hash salt. Untrusted peers choose GUIDs and could otherwise force collisions. */
     private long salt;
 
-    /** @param max how many guids, from 1 on */
+    /**
+     * Creates an empty table.
+     *
+     * @param max the capacity, at least 1
+     */
     GuidRoutes(int max, long ageMaxNs) {
         this.max = max;
         this.ageMaxNs = ageMaxNs;
@@ -39,15 +44,15 @@ final class GuidRoutes {
         return size;
     }
 
-    /** Mixes a secret into where guids are looked for. Before anything is added. */
+    /** Sets the hash salt. The table must still be empty. */
     void salt(long secret) {
         if (size > 0) {
-            throw new IllegalStateException("there are guids already");
+            throw new IllegalStateException("the salt must be set before any GUID is added");
         }
         salt = secret;
     }
 
-    /** Where this guid came from; {@link #NONE} where that is not known any more. */
+    /** Returns the neighbour that sent the GUID, or {@link #NONE} if the GUID is unknown or expired. */
     int find(Guid guid, long nowNs) {
         if (size == 0) {
             return NONE;
@@ -57,9 +62,9 @@ final class GuidRoutes {
     }
 
     /**
-     * Remembers a guid that is new.
+     * Adds a route unless the GUID is already known.
      *
-     * @return whether it is
+     * @return whether the GUID was new
      */
     boolean add(Guid guid, int from, long nowNs) {
         while (size > 0 && nowNs - sinceNs[oldest] > ageMaxNs) {
@@ -83,7 +88,7 @@ final class GuidRoutes {
         return true;
     }
 
-    /** Remembers where a guid comes from now, whatever was known. */
+    /** Adds a route, or replaces the neighbour of an existing one. */
     void put(Guid guid, int from, long nowNs) {
         if (!add(guid, from, nowNs)) {
             peer[index[slot(guid.high(), guid.low())] - 1] = from;
@@ -121,7 +126,7 @@ final class GuidRoutes {
         size--;
     }
 
-    /** Where the index has this guid, or where it would be. */
+    /** Returns the index slot that holds the GUID, or the empty slot in which it would be inserted. */
     private int slot(long itsHigh, long itsLow) {
         int slot = home(itsHigh, itsLow);
         while (index[slot] != 0 && (high[index[slot] - 1] != itsHigh || low[index[slot] - 1] != itsLow)) {
@@ -130,7 +135,7 @@ final class GuidRoutes {
         return slot;
     }
 
-    /** Empties a slot and moves back those that had to make way for it. */
+    /** Clears an index slot and shifts back the entries that had collided with it. */
     private void remove(int slot) {
         int mask = index.length - 1;
         int hole = slot;

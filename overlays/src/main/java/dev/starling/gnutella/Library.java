@@ -5,9 +5,9 @@ import dev.starling.gnutella.GnutellaMessage.Result;
 import java.util.List;
 import java.util.Set;
 
-/** What a servent shares. */
+/** The files that a servent shares. */
 public interface Library {
-    /** Nothing: a free rider's. */
+    /** The empty library of a free rider. */
     Library EMPTY = new Library() {
         @Override
         public int files() {
@@ -30,43 +30,43 @@ public interface Library {
         }
     };
 
-    /** How many files. */
+    /** Returns the number of shared files. */
     int files();
 
-    /** How much that is. */
+    /** Returns the total size of the shared files in kilobytes. */
     long kilobytes();
 
     /**
-     * The files whose names have all words of a query.
+     * Returns the files whose names contain all words of a query.
      *
-     * @param max how many at most
+     * @param max the maximum number of results
      */
     List<Result> find(Bytes text, int max);
 
     /**
-     * The same for a query that asks for more than words.
+     * Returns the files that match a query with extensions. By default, the extensions are ignored.
      *
-     * @param wishes what stands behind the text, such as the digest of a file
+     * @param wishes the bytes after the search text, such as the URN of a file
      */
     default List<Result> find(Bytes text, Bytes wishes, int max) {
         return find(text, max);
     }
 
-    /** The words of all names, as {@link #words(Bytes)} cuts them, for a query routing table. */
+    /** Returns the words of all file names, as split by {@link #words(Bytes)}, for building a query routing table. */
     Set<String> words();
 
     /**
-     * These files, found by words.
+     * Returns a library of the given files, indexed by the words of their names.
      *
-     * @throws IllegalArgumentException for a name of more than 4,096 bytes
+     * @throws IllegalArgumentException if a name is longer than 4,096 bytes
      */
     static Library of(List<Result> files) {
         return new WordLibrary(files);
     }
 
     /**
-     * The words of a name or a query, each once: runs of letters and digits, two characters or more, in lower case and
-     * without accents, as gtk-gnutella has them in its tables. {@code Café} is found by {@code cafe}.
+     * Splits a file name or query into distinct words, as gtk-gnutella does for its routing tables. A word is a run of
+     * at least two letters or digits, in lower case and without accents, so {@code cafe} matches {@code Café}.
      */
     static Set<String> words(Bytes text) {
         return Words.of(text);

@@ -5,20 +5,23 @@ import dev.starling.gnutella.GnutellaConfig.Role;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The neighbours, and of those whose handshake told it what they are. All equal servents cost an array and no more. */
+/**
+ * The neighbours of a servent, with extra state for those whose role is known from a 0.6 handshake. For a 0.4 servent,
+ * the table costs only one array.
+ */
 final class Peers {
-    /** What is known of a neighbour in protocol 0.6. */
+    /** The state of a neighbour in protocol 0.6. */
     static final class Known {
         final Role role;
         final PongCache pongs;
         final RouteTable.Incoming table;
-        /** When its next ping is answered again. */
+        /** The earliest time at which the neighbour's next Ping is answered. */
         long answersFromNs = Long.MIN_VALUE;
 
         Known(Role role, GnutellaConfig config) {
             this.role = role;
             pongs = new PongCache(config.pongs().kept());
-            // A leaf chooses the size by how much it shares, whatever ours is.
+            // A leaf sizes its table by how much it shares, regardless of the local table size.
             table = new RouteTable.Incoming(GnutellaConfig.RouteTables.SLOTS_MAX);
         }
     }
@@ -27,7 +30,11 @@ final class Peers {
     private final Neighbours all;
     private @Nullable TreeMap<Integer, Known> known;
 
-    /** @param neighbours taken over without a copy */
+    /**
+     * Creates the table.
+     *
+     * @param neighbours the initial neighbours; the array is not copied
+     */
     Peers(GnutellaConfig config, int... neighbours) {
         this.config = config;
         all = new Neighbours(config.neighboursMax(), neighbours);
@@ -67,7 +74,7 @@ final class Peers {
         }
     }
 
-    /** Null where it told nothing. */
+    /** Returns the state of a neighbour, or null if its role is unknown. */
     @Nullable
     Known known(int peer) {
         return known == null ? null : known.get(peer);

@@ -2,7 +2,7 @@ package dev.starling.gnutella;
 
 import dev.starling.gnutella.GnutellaMessage.Pong;
 
-/** The last pongs that came from one neighbour. */
+/** The most recent Pongs from one neighbour. */
 final class PongCache {
     private final Pong[] ring;
     private int next;
@@ -12,7 +12,10 @@ final class PongCache {
         ring = new Pong[kept];
     }
 
-    /** Keeps a pong, at the cost of the oldest; of one address only the last. */
+    /**
+     * Adds a Pong. It replaces the Pong with the same address if there is one, and otherwise the oldest Pong of a full
+     * cache.
+     */
     void put(Pong pong) {
         for (int i = 0; i < size; i++) {
             if (ring[i].address().equals(pong.address())) {
@@ -29,7 +32,7 @@ final class PongCache {
         return size;
     }
 
-    /** One of them, the newest first. */
+    /** Returns the Pong at the given index, where 0 is the newest. */
     Pong at(int index) {
         return ring[Math.floorMod(next - 1 - index, ring.length)];
     }

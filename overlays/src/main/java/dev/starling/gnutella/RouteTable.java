@@ -15,19 +15,24 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query routing table: which slots the words of somebody's files hash to (QRP). Sent as a reset and patches; what a word
- * hashes to is the same at both ends, so that a query can be kept from whoever has no such word.
+ * A table of the Query Routing Protocol (QRP): the set of slots to which the words of a servent's file names hash. The
+ * table is sent as a RESET followed by PATCH messages. Both ends use the same hash function, so an ultrapeer can
+ * withhold a query from a leaf that cannot match it.
  *
- * <p>Few slots are kept as numbers, since a leaf shares some dozens of words; many as bits.
+ * <p>A sparse table is stored as a sorted array of slot numbers, because a leaf shares only dozens of words. A dense
+ * table is stored as a bit set.
  */
 final class RouteTable {
     private static final int MULTIPLIER = 0x4F1BBCDC;
-    /** Shorter words say too little. */
+    /** The minimum length of a word that is hashed. Shorter words are not selective enough. */
     private static final int WORD_CHARS_MIN = 3;
-    /** So many letters are cut off the ends, so that other forms of a word find it. */
+    /**
+     * The maximum number of trailing characters removed to form prefixes of a word, so that its other inflections also
+     * match.
+     */
     private static final int CUT_CHARS_MAX = 3;
 
-    /** So many slots are kept as a sorted array, into which each further one costs a copy. */
+    /** The maximum number of slots in the sorted array, where each insertion costs a copy. */
     private static final int FEW_MAX = 2_048;
 
     private final int slots;
@@ -38,7 +43,7 @@ final class RouteTable {
         this.slots = slots;
     }
 
-    /** The table of whoever has these words. */
+    /** Returns the table for the given words. */
     static RouteTable of(Set<String> words, int slots) {
         RouteTable table = new RouteTable(slots);
         for (String word : words) {
@@ -51,7 +56,7 @@ final class RouteTable {
         return table;
     }
 
-    /** What a word hashes to in a table of {@code 2^bits} slots. */
+    /** Returns the QRP hash of a word for a table of {@code 2^bits} slots. */
     static int hash(String word, int bits) {
         byte[] letters = Bytes.utf8(word).shared();
         int x = 0;
@@ -74,7 +79,10 @@ final class RouteTable {
         return many == null ? few.length : many.cardinality();
     }
 
-    /** Whether whoever this is of may have an answer: all words where there are up to two, else two in three. */
+    /**
+     * Returns whether the table's owner may have a match for a query. Up to two words must all be present; of more
+     * words, two thirds must be.
+     */
     boolean mayAnswer(Set<String> words) {
         int asked = 0;
         int hits = 0;
@@ -89,10 +97,11 @@ final class RouteTable {
         return asked < 3 ? hits == asked : 3 * hits / asked >= 2;
     }
 
-    /** Adds all slots of another table of this size. */
+    /** Adds all slots that are set in another table of the same size. */
     void merge(RouteTable other) {
         if (other.slots != slots) {
-            throw new IllegalArgumentException("tables of " + slots + " and " + other.slots + " slots do not merge");
+            throw new IllegalArgumentException(
+                    "cannot merge route tables of " + slots + " and " + other.slots + " slots");
         }
         for (int slot : other.present()) {
             set(slot, true);
@@ -133,7 +142,7 @@ final class RouteTable {
         few = changed;
     }
 
-    /** The messages that make this table out of nothing. */
+    /** Returns the RESET and PATCH messages that transfer this table. */
     List<GnutellaMessage> messages(Guid guid, GnutellaConfig.RouteTables config) {
         byte[] nibbles = new byte[slots / 2];
         int nibble = (1 - config.infinity()) & 15;
@@ -172,7 +181,7 @@ final class RouteTable {
         }
     }
 
-    /** A neighbour's table as its messages come in. */
+    /** Assembles a neighbour's table from its RESET and PATCH messages. */
     static final class Incoming {
         private final int slotsMax;
         private @Nullable RouteTable table;
@@ -183,22 +192,30 @@ final class RouteTable {
         private int bits;
         private ByteArrayOutputStream data = new ByteArrayOutputStream(0);
 
-        /** @param slotsMax the most that a stranger may make us keep */
+        /**
+         * Creates an assembler without a table.
+         *
+         * @param slotsMax the largest table size that is accepted from an untrusted peer
+         */
         Incoming(int slotsMax) {
             this.slotsMax = slotsMax;
         }
 
-        /** The table once it is whole; null before. */
+        /** Returns the table, or null until it is complete. */
         @Nullable
         RouteTable table() {
             return complete ? table : null;
         }
 
-        /** @throws IllegalArgumentException where the table is larger than we keep */
+        /**
+         * Starts a new, empty table.
+         *
+         * @throws IllegalArgumentException if the table is larger than the limit
+         */
         void take(RouteReset reset) {
             if (reset.slots() > slotsMax) {
                 throw new IllegalArgumentException(
-                        "a route table of " + reset.slots() + " slots, more than " + slotsMax);
+                        "a route table of " + reset.slots() + " slots exceeds the limit of " + slotsMax);
             }
             table = new RouteTable((int) reset.slots());
             complete = false;
@@ -210,15 +227,19 @@ final class RouteTable {
             data = new ByteArrayOutputStream(0);
         }
 
-        /** @throws IllegalArgumentException where the patch does not follow what came before, or is none */
+        /**
+         * Adds one part of a patch, and applies the patch after its last part.
+         *
+         * @throws IllegalArgumentException if the part is out of sequence or malformed
+         */
         void take(RoutePatch patch) {
             RouteTable target = table;
             if (target == null) {
-                throw new IllegalArgumentException("a patch before any reset");
+                throw new IllegalArgumentException("a route table patch arrived before any reset");
             }
             if (patch.sequence() != next || patch.sequence() > patch.count()) {
                 throw new IllegalArgumentException(
-                        "patch " + patch.sequence() + " of " + patch.count() + " where " + next + " was due");
+                        "received patch " + patch.sequence() + " of " + patch.count() + ", but expected " + next);
             }
             if (next == 1) {
                 count = patch.count();
@@ -227,14 +248,15 @@ final class RouteTable {
             }
             boolean alike = patch.count() == count && patch.compressor() == compressor && patch.bits() == bits;
             if (!alike || compressor > 1 || (bits != 8 && bits != 4 && bits != 1)) {
-                throw new IllegalArgumentException("patch " + next + " has " + patch.count() + " pieces, compressor "
-                        + patch.compressor() + " and " + patch.bits() + " bits a slot");
+                throw new IllegalArgumentException("patch " + next + " has inconsistent or unsupported parameters: "
+                        + patch.count() + " pieces, compressor " + patch.compressor() + " and " + patch.bits()
+                        + " bits per slot");
             }
             data.writeBytes(patch.data().shared());
             next++;
             int whole = target.slots * bits / Byte.SIZE;
             if (compressor == 0 && data.size() > whole) {
-                throw new IllegalArgumentException("a patch goes on beyond its " + whole + " bytes");
+                throw new IllegalArgumentException("a patch is longer than the expected " + whole + " bytes");
             }
             if (next > count) {
                 apply(target, compressor == 1 ? inflated(data.toByteArray(), whole) : data.toByteArray(), whole);
@@ -253,7 +275,8 @@ final class RouteTable {
                     int raw = (changes[i] >> (Byte.SIZE - bits * (part + 1))) & ((1 << bits) - 1);
                     int slot = i * perByte + part;
                     if (raw != 0) {
-                        // One bit says that it changes; more are a signed difference, negative towards presence.
+                        // A 1-bit entry toggles the slot. A wider entry is a signed difference, and a negative one sets
+                        // the slot.
                         target.set(slot, bits == 1 ? !target.has(slot) : raw >= 1 << (bits - 1));
                     }
                 }
@@ -273,7 +296,7 @@ final class RouteTable {
                 }
                 return Arrays.copyOf(out, length + more);
             } catch (DataFormatException e) {
-                throw new IllegalArgumentException("a patch does not inflate: " + e.getMessage(), e);
+                throw new IllegalArgumentException("cannot decompress a patch: " + e.getMessage(), e);
             } finally {
                 inflater.end();
             }

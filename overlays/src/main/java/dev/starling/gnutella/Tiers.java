@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What protocol 0.6 does differently: pongs out of caches, leaves that are asked only what their tables do not rule out. */
+/**
+ * The ultrapeer and leaf behaviour of protocol 0.6: answering Pings from pong caches, and forwarding a query only to
+ * the leaves whose routing tables may match it.
+ */
 final class Tiers {
     private final GnutellaConfig config;
     private final GnutellaMachine.Self self;
@@ -44,7 +47,10 @@ final class Tiers {
         turns.answered(hit.guid(), hit.results().size());
     }
 
-    /** A neighbour is new: a leaf sends its ultrapeer its table, an ultrapeer begins to ping. */
+    /**
+     * Handles a new neighbour. A leaf sends its routing table to a new ultrapeer, and an ultrapeer starts its periodic
+     * Pings.
+     */
     void met(int peer, Role role, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() == Role.LEAF && role == Role.ULTRAPEER) {
             if (table == null) {
@@ -56,13 +62,16 @@ final class Tiers {
             }
         }
         if (config.role() == Role.ULTRAPEER && pingAtNs == Env.NEVER) {
-            // Not all at once where many begin together.
+            // Randomize the first Ping, so that ultrapeers that start together are not synchronized.
             long every = config.pongs().pingEvery().toNanos();
             pingAtNs = env.nowNs() + env.random().nextLong(every) + 1;
         }
     }
 
-    /** Pings the neighbouring ultrapeers. Their caches answer. */
+    /**
+     * Advances the dynamic queries and, when it is due, pings the neighbouring ultrapeers, which answer from their
+     * caches.
+     */
     void tick(Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env, GuidRoutes pings) {
         turns.tick(ultrapeers(-1).size(), env);
         if (env.nowNs() < pingAtNs) {
@@ -77,7 +86,10 @@ final class Tiers {
         }
     }
 
-    /** Answers with itself and, where the ping is to go further, with what its other neighbours have told. */
+    /**
+     * Answers a Ping with this servent's own Pong and, if the TTL is above 1, with Pongs cached from the other
+     * neighbours.
+     */
     void ping(int from, Ping ping, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         Peers.Known asker = peers.known(from);
         if (asker == null || env.nowNs() < asker.answersFromNs) {
@@ -133,7 +145,7 @@ final class Tiers {
         return all;
     }
 
-    /** Sends a query to ultrapeers while there is TTL, and to leaves whose tables do not rule out that they have it. */
+    /** Forwards a query to the ultrapeers if its TTL allows, and to the leaves whose routing tables may match it. */
     void queryOn(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         Set<String> words = config.role() == Role.ULTRAPEER ? Library.words(query.text()) : Set.of();
         Query toLeaves = query.ttl() > 0 ? query : query.over(1, query.hops());
@@ -156,12 +168,15 @@ final class Tiers {
         }
     }
 
-    /** Takes a message about a neighbour's table; what is wrong with it, or null. */
+    /**
+     * Handles a neighbour's RESET or PATCH. Returns a description of the protocol violation, or null if the message is
+     * valid.
+     */
     @Nullable
     String routeTable(int from, GnutellaMessage message) {
         Peers.Known known = peers.known(from);
         if (known == null || config.role() != Role.ULTRAPEER) {
-            return "a query routing table, which nobody asked for";
+            return "received an unexpected query routing table";
         }
         try {
             if (message instanceof RouteReset reset) {

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Files by the words of their names. */
+/** A library that indexes files by the words of their names. */
 final class WordLibrary implements Library {
-    /** An answer has to hold it; no file system has longer ones. */
+    /** The maximum length of a file name. A name must fit into a QueryHit, and no file system allows longer ones. */
     private static final int NAME_BYTES_MAX = 4_096;
 
     private final List<Result> files;
@@ -22,8 +22,8 @@ final class WordLibrary implements Library {
         for (int i = 0; i < files.size(); i++) {
             Result file = files.get(i);
             if (file.name().length() > NAME_BYTES_MAX) {
-                throw new IllegalArgumentException("a shared file's name has up to " + NAME_BYTES_MAX + " bytes, not "
-                        + file.name().length());
+                throw new IllegalArgumentException("the name of a shared file must be at most " + NAME_BYTES_MAX
+                        + " bytes, not " + file.name().length());
             }
             for (String word : Words.of(file.name())) {
                 places.computeIfAbsent(word, none -> new TreeSet<>()).add(i);

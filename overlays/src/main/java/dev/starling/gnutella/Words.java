@@ -8,15 +8,19 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Names and queries as words that all programs hash alike. Query routing tables rule a leaf out by them, so a difference in
- * one letter hides its files. The rules beyond ASCII are gtk-gnutella's: letters without case and accents, compatible forms
- * as their plain ones, and a new word where the script changes.
+ * Splits file names and queries into the normalized words that all servents hash alike. Query routing tables exclude a
+ * leaf by these words, so a difference in one letter would hide its files. Beyond ASCII, the rules are those of
+ * gtk-gnutella: case is folded, accents are removed, compatibility forms are decomposed, and a change of script starts
+ * a new word.
  */
 final class Words {
-    /** A single ASCII letter says too little; a single character of another script may be a word. */
+    /** The minimum length of an ASCII word. In other scripts, a single character may be a word. */
     private static final int ASCII_CHARS_MIN = 2;
 
-    /** Marks that tell words apart: of kana, Indic scripts, Tibetan and others. Accents are all others. */
+    /**
+     * The combining marks that distinguish words, in kana, Indic scripts, Tibetan and others. All other marks are
+     * removed as accents.
+     */
     private static final String MARKS_KEPT = "\u0345\u093c\u094d\u0951\u0952\u09bc\u09cd\u0a3c\u0a4d\u0abc\u0acd"
             + "\u0b3c\u0b4d\u0bcd\u0c4d\u0cbc\u0ccd\u0dca\u0e3a\u0eb8\u0eb9\u0f18\u0f19\u0f35\u0f37\u0f39\u0f71\u0f72"
             + "\u0f74\u0f7a\u0f7b\u0f7c\u0f7d\u0f80\u0f82\u0f83\u0f84\u0f86\u0f87\u0fc6\u1037\u1039\u1714\u1734"
@@ -44,7 +48,10 @@ final class Words {
         return text.chars().allMatch(c -> c < 128);
     }
 
-    /** Beyond ASCII {@link #plain} has left letters, digits and blanks only. */
+    /**
+     * Returns whether a character separates words. {@link #plain} has already replaced non-ASCII separators with
+     * spaces.
+     */
     private static boolean isSeparator(char c) {
         return c < 128 && !(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9');
     }
@@ -68,10 +75,13 @@ final class Words {
         return parted.toString();
     }
 
-    /** Unicode's full case folding: by way of the capitals, so that ß is ss and the final sigma a sigma. */
+    /**
+     * Applies Unicode's full case folding. Converting to upper case first turns ß into ss and the final sigma into a
+     * sigma.
+     */
     private static void fold(int c, StringBuilder out) {
         if (c == 'ı') {
-            // It has no other case but in Turkish.
+            // The dotless i has a case mapping only in Turkish.
             out.appendCodePoint(c);
             return;
         }

@@ -1,14 +1,14 @@
 package dev.starling.membership;
 
-/** What the application wants of a membership protocol. */
+/** A command from the application to a membership protocol. */
 public sealed interface MembershipCommand {
     /**
-     * Become a member.
+     * Joins the group.
      *
-     * @param contact a peer that is one already; oneself for the first of all
+     * @param contact an existing member, or the local peer if it is the first member
      */
     record Join(int contact) implements MembershipCommand {}
 
-    /** Say good-bye, and be a member no more. */
+    /** Leaves the group gracefully. */
     record Leave() implements MembershipCommand {}
 }

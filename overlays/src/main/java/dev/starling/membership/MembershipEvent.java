@@ -1,20 +1,20 @@
 package dev.starling.membership;
 
-/** Who came and who went, as far as one peer can tell. */
+/** A change in one peer's view of the membership. */
 public sealed interface MembershipEvent {
-    /** Of whom. */
+    /** Returns the peer that the event is about. */
     int peer();
 
-    /** This peer is in the view now. */
+    /** The peer was added to the view. */
     record Up(int peer) implements MembershipEvent {}
 
     /**
-     * This peer is in the view no more.
+     * The peer was removed from the view.
      *
-     * @param failed whether it is taken for dead; otherwise it left, or made room for another
+     * @param failed whether it is considered dead; otherwise it left or was replaced
      */
     record Down(int peer, boolean failed) implements MembershipEvent {}
 
-    /** This peer may be dead; it stays in the view until that is certain. */
+    /** The peer is suspected of having failed. It stays in the view until the failure is confirmed. */
     record Suspected(int peer) implements MembershipEvent {}
 }

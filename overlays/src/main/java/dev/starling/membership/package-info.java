@@ -1,15 +1,16 @@
 /**
- * Knowing whom to talk to: what membership protocols have in common.
+ * Types shared by the membership protocols.
  *
- * <p>Each protocol has a package of its own below this one. All of them are told to {@link
- * dev.starling.membership.MembershipCommand.Join} through a contact and say who came and who went as {@link
- * dev.starling.membership.MembershipEvent}, so that one experiment can compare them.
+ * <p>Each protocol has its own subpackage. All of them accept the command
+ * {@link dev.starling.membership.MembershipCommand.Join} with a contact peer and report changes of their view as
+ * {@link dev.starling.membership.MembershipEvent}, so that one experiment can compare them.
  *
  * <pre>
- *   seeds       a list at well-known peers, with leases    whole list or a part   nobody but the seeds notices a failure
- *   cyclon      a random part, ever exchanged              a part, one-sided      the dead are exchanged away
- *   hyparview   few links and a reserve                    a part, symmetric      a broken link is replaced at once
- *   swim        all members                                whole list             pings in turn, verdicts spread as gossip
+ *   protocol    mechanism                            view                 failure detection
+ *   seeds       leases at well-known peers           full or partial      only by the seeds
+ *   cyclon      periodic shuffles of a random view   partial, directed    dead peers age out
+ *   hyparview   an active and a passive view         partial, symmetric   a broken link is replaced at once
+ *   swim        a list of all members                full                 round-robin probes, results spread by gossip
  * </pre>
  */
 @NullMarked

@@ -3,14 +3,18 @@ package dev.starling.napster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A text cut into fields: words between blanks, and texts in double quotes, which may contain blanks. */
+/** A parser for the fields of a message: space-separated words, and double-quoted strings that may contain spaces. */
 final class Fields {
     private final List<String> all = new ArrayList<>();
     private int next;
 
     private Fields() {}
 
-    /** @throws IllegalArgumentException where a quote does not end, or begins inside a word */
+    /**
+     * Splits a text into fields.
+     *
+     * @throws IllegalArgumentException if a quote is unterminated or starts inside a word
+     */
     static Fields of(String text) {
         Fields fields = new Fields();
         int at = 0;
@@ -40,7 +44,11 @@ final class Fields {
         return next < all.size();
     }
 
-    /** @throws IllegalArgumentException where there is none */
+    /**
+     * Returns the next field.
+     *
+     * @throws IllegalArgumentException if no field is left
+     */
     String text() {
         if (!more()) {
             throw new IllegalArgumentException("a field is missing after " + next);
@@ -48,16 +56,23 @@ final class Fields {
         return all.get(next++);
     }
 
-    /** As {@link #word(String)}: a nick with a blank could not be said again. */
+    /**
+     * Returns the next field, validated by {@link #word(String)}, because a nick with a space could not be encoded
+     * again.
+     */
     String word() {
         return word(text());
     }
 
-    /** @throws IllegalArgumentException where the next field is no such number */
+    /**
+     * Returns the next field as a number.
+     *
+     * @throws IllegalArgumentException if the field is not a number from 0 to {@code max}
+     */
     long number(long max) {
         String text = text();
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) > max) {
-            throw new IllegalArgumentException("field " + next + " is no number up to " + max);
+            throw new IllegalArgumentException("field " + next + " must be a number from 0 to " + max);
         }
         return Long.parseLong(text);
     }
@@ -70,15 +85,15 @@ final class Fields {
         return !text.isEmpty() && !text.contains(" ") && !text.contains("\"");
     }
 
-    /** A word without a blank or quote, such as a nick. */
+    /** Returns the text after checking that it is a word without spaces or quotes, such as a nick. */
     static String word(String text) {
         if (!isWord(text)) {
-            throw new IllegalArgumentException("a word has no blanks and no quotes: " + shown(text));
+            throw new IllegalArgumentException("expected a word without spaces or quotes: " + shown(text));
         }
         return text;
     }
 
-    /** A text in quotes. */
+    /** Returns the text in double quotes, after checking that it contains no quote. */
     static String quoted(String text) {
         if (text.contains("\"")) {
             throw new IllegalArgumentException("a name with a quote cannot be sent: " + shown(text));
@@ -86,13 +101,13 @@ final class Fields {
         return '"' + text + '"';
     }
 
-    /** A name that is the whole text of a message. */
+    /** Returns a name that forms the whole payload of a message, after checking that it contains no quote. */
     static String unquoted(String text) {
         quoted(text);
         return text;
     }
 
-    /** The whole text as a name, whether it stands in quotes or not. */
+    /** Returns the text without its enclosing quotes, if it has any. */
     static String withoutQuotes(String text) {
         boolean quoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
         return quoted ? text.substring(1, text.length() - 1) : text;

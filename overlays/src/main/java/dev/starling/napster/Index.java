@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Who is here, and the tuples (file, user, address) by the words of the files' names. */
+/** The server's index: the logged-in users, and the (file, user, address) tuples by the words of the file names. */
 final class Index {
-    /** Somebody who is logged in. */
+    /** A logged-in user. */
     static final class User {
         final int peer;
         final Login login;
@@ -64,7 +64,7 @@ final class Index {
         return byNick.get(nick);
     }
 
-    /** Whether nobody of this name is here yet. */
+    /** Adds a user. Returns false if the nick or the connection is already logged in. */
     boolean enter(int peer, Login login, IpAddress ip) {
         if (byPeer.containsKey(peer) || byNick.containsKey(login.nick())) {
             return false;
@@ -75,7 +75,7 @@ final class Index {
         return true;
     }
 
-    /** All files of a user vanish with the connection. */
+    /** Removes a user and all of its files when its connection ends. */
     void leave(int peer) {
         User user = byPeer.remove(peer);
         if (user != null) {
@@ -133,7 +133,7 @@ final class Index {
         return results;
     }
 
-    /** What a user shares, in the order in which it was offered. */
+    /** Returns the files that a user shares, in the order in which they were shared. */
     List<Tune> tunes(User user) {
         return user.files.values().stream()
                 .map(entries::get)
@@ -150,7 +150,7 @@ final class Index {
         return search.conditions().stream().allMatch(condition -> condition.holds(entry.tune(), link));
     }
 
-    /** Runs of letters, digits and apostrophes, in lower case, each once. */
+    /** Returns the distinct words of a name in lower case. A word is a run of letters, digits and apostrophes. */
     static Set<String> wordsOf(String name) {
         Set<String> found = new LinkedHashSet<>();
         for (String word : name.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}']+", -1)) {

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client of one server. Without the server it can do nothing, which is the point. */
+/** The state machine of a Napster client. It depends entirely on its one server, as the original did. */
 public final class NapsterClient
         implements Machine<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>> {
-    /** How long an answer may take. */
+    /** The timeout of a search. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int RESULTS_MAX = 100;
@@ -25,7 +25,11 @@ public final class NapsterClient
     private long deadlineNs = Env.NEVER;
     private List<Result> results = new ArrayList<>();
 
-    /** @param server the number of the peer that is the server */
+    /**
+     * Creates a client.
+     *
+     * @param server the peer number of the server
+     */
     public NapsterClient(int server) {
         this.server = server;
     }
@@ -50,12 +54,12 @@ public final class NapsterClient
             case OverlayInput.LinkDown<NapsterMessage, NapsterCommand> in -> {
                 if (in.peer() == server) {
                     up = false;
-                    giveUp("the server is gone", env);
+                    giveUp("the connection to the server is lost", env);
                 }
             }
             case OverlayInput.Tick<NapsterMessage, NapsterCommand> in -> {
                 if (env.nowNs() >= deadlineNs) {
-                    giveUp("no answer within " + TIMEOUT.toSeconds() + " s", env);
+                    giveUp("no response within " + TIMEOUT.toSeconds() + " s", env);
                 }
             }
         }
@@ -63,7 +67,7 @@ public final class NapsterClient
 
     private void command(NapsterCommand command, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         if (!up) {
-            tell(new NapsterEvent.Failed(what(command), "the server is gone"), env);
+            tell(new NapsterEvent.Failed(what(command), "the connection to the server is lost"), env);
             return;
         }
         switch (command) {
@@ -71,7 +75,7 @@ public final class NapsterClient
             case NapsterCommand.Offer c -> say(new NapsterMessage.Share(c.tune()), env);
             case NapsterCommand.Find c -> {
                 if (searching != null) {
-                    tell(new NapsterEvent.Failed(c.words(), "another search is under way"), env);
+                    tell(new NapsterEvent.Failed(c.words(), "another search is in progress"), env);
                     return;
                 }
                 searching = c.words();
@@ -116,7 +120,7 @@ public final class NapsterClient
                 say(new NapsterMessage.UploadAccepted(m.nick(), m.file()), env);
                 tell(new NapsterEvent.Wanted(m.nick(), m.file()), env);
             }
-            // While a search is under way it is what the server refuses.
+            // During a search, an error from the server refers to that search.
             case NapsterMessage.Refused m -> giveUp(m.text(), env);
             case NapsterMessage.Statistics m -> {}
             case NapsterMessage.Login m -> {}

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Messages as bytes: {@code u16le length | u16le type | text}. */
+/** The encoder and decoder of OpenNap messages, whose format is {@code u16le length | u16le type | text}. */
 public final class NapsterCodec {
-    /** Length and type. */
+    /** The length of the header, which holds the payload length and the type. */
     public static final int HEADER_BYTES = 4;
-    /** The longest text. */
+    /** The maximum payload length. */
     public static final int TEXT_BYTES_MAX = 2048;
 
     private static final int ASK_CALL = 500;
@@ -41,7 +41,8 @@ public final class NapsterCodec {
     private NapsterCodec() {}
 
     /**
-     * What answers somebody else's message, and so has its words in it: empty where they leave no room for ours.
+     * Encodes a response that quotes parts of a remote peer's message. Returns empty if those parts make the response
+     * too long or impossible to encode.
      */
     public static Optional<Bytes> answer(NapsterMessage message) {
         try {
@@ -51,17 +52,20 @@ public final class NapsterCodec {
         }
     }
 
-    /** A text that came beside messages, as names in messages are: one of another character set than UTF-8 stays what it is. */
+    /**
+     * Decodes text that arrived outside a message in the same manner as names inside messages. Bytes that are not UTF-8
+     * are preserved.
+     */
     public static String text(byte[] bytes) {
         return WireText.of(bytes);
     }
 
-    /** A name for people and for the disk. Whoever asks for a file names it as it came. */
+    /** Converts a name for display or for use as a file name. A request for the file must use the original name. */
     public static String readable(String text) {
         return WireText.readable(text);
     }
 
-    /** The type's number. */
+    /** Returns the type number of a message. */
     public static int typeOf(NapsterMessage message) {
         return switch (message) {
             case LoginError m -> 0;
@@ -84,14 +88,15 @@ public final class NapsterCodec {
     }
 
     /**
-     * The bytes of a message.
+     * Encodes a message.
      *
-     * @throws IllegalArgumentException where it cannot be said in this format
+     * @throws IllegalArgumentException if the message cannot be represented in this format
      */
     public static Bytes encode(NapsterMessage message) {
         byte[] text = WireText.bytes(text(message)).shared();
         if (text.length > TEXT_BYTES_MAX) {
-            throw new IllegalArgumentException("a message has up to " + TEXT_BYTES_MAX + " bytes, not " + text.length);
+            throw new IllegalArgumentException(
+                    "the payload of a message must be at most " + TEXT_BYTES_MAX + " bytes, not " + text.length);
         }
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + text.length).order(ByteOrder.LITTLE_ENDIAN);
         out.putShort((short) text.length).putShort((short) typeOf(message)).put(text);
@@ -106,7 +111,7 @@ public final class NapsterCodec {
                         + Fields.quoted(m.client()) + " " + m.link();
             case LoginAccepted m -> m.email();
             case Share m -> text(m.tune());
-            // The only file name without quotes: servers look for the whole text.
+            // This is the only file name without quotes, because servers look up the whole payload.
             case Unshare m -> Fields.unquoted(m.file());
             case Search m -> text(m);
             case Result m -> text(m.tune()) + " " + Fields.word(m.nick()) + " " + number(m.ip()) + " " + m.link();
@@ -124,12 +129,18 @@ public final class NapsterCodec {
         };
     }
 
-    /** 500: the same as {@link NapsterMessage.Download} of somebody whom nobody can connect to. */
+    /**
+     * Returns an alternate download request (type 500), which replaces {@link NapsterMessage.Download} if the uploader
+     * is firewalled.
+     */
     public static Other askCall(String nick, String file) {
         return new Other(ASK_CALL, ofUser(nick, file));
     }
 
-    /** 501: somebody whom we are to connect to, and the file that is wanted; empty for another message. */
+    /**
+     * Parses an alternate download ack (type 501), which names the client to connect to and the file that it wants.
+     * Returns empty for any other message.
+     */
     public static Optional<DownloadAccepted> callAsked(Other message) {
         try {
             return message.type() == CALL_ASKED && message(204, message.text()) instanceof DownloadAccepted where
@@ -166,17 +177,19 @@ public final class NapsterCodec {
         return text.append(search.wma() ? " " + Search.WMA : "").toString();
     }
 
-    /** An address as the decimal number that its bytes are when read little-endian. */
+    /** Returns the number that represents an IPv4 address on the wire: its bytes read as little-endian. */
     private static long number(IpAddress ip) {
         return Integer.toUnsignedLong(Integer.reverseBytes(ip.ipv4()));
     }
 
     /**
-     * Takes the next message from a connection's bytes.
+     * Decodes the next message from the bytes received on a connection.
      *
-     * @return null where more bytes have to come first, and then nothing is taken; {@link Other} where the text is not as
-     *     its type wants it, which servers answer with an error and not with the end of the connection
-     * @throws IllegalArgumentException for a message longer than any: the stream is out of step
+     * @return the message, or null if it is incomplete, in which case nothing is consumed. A payload that does not
+     *     match its type yields {@link Other}, because servers respond to it with an error instead of closing the
+     *     connection.
+     * @throws IllegalArgumentException if the length exceeds the maximum, which means that the stream has lost its
+     *     framing
      */
     public static @Nullable NapsterMessage read(ByteBuffer in) {
         if (in.remaining() < HEADER_BYTES) {
@@ -209,7 +222,7 @@ public final class NapsterCodec {
         };
         return switch (type) {
             case 0 -> new LoginError(text);
-            // 6 is the first login of a new name, with an address for mail behind it.
+            // Type 6 is the first login of a new nick, with an e-mail address appended.
             case 2, 6 -> new Login(in.word(), in.word(), (int) in.number(65_535), in.text(), in.small());
             case 3 -> new LoginAccepted(text);
             case 100 -> new Share(tune(in));
@@ -247,7 +260,7 @@ public final class NapsterCodec {
             switch (field) {
                 case "FILENAME" -> {
                     if (!in.text().equals("CONTAINS")) {
-                        throw new IllegalArgumentException("a file name CONTAINS something in a search");
+                        throw new IllegalArgumentException("FILENAME must be followed by CONTAINS in a search");
                     }
                     words.append(words.isEmpty() ? "" : " ").append(in.text());
                 }
@@ -255,9 +268,9 @@ public final class NapsterCodec {
                 case "LINESPEED", "BITRATE", "FREQ" ->
                     conditions.add(new Condition(Condition.Field.valueOf(field), comparison(in.text()), in.small()));
                 case Search.WMA -> wma = true;
-                // A server without links to others searches nowhere else.
+                // This server has no links to other servers, so every search is local.
                 case "LOCAL_ONLY" -> {}
-                default -> throw new IllegalArgumentException("a search does not know this field");
+                default -> throw new IllegalArgumentException("unknown field in a search");
             }
         }
         return new Search(words.toString(), max, List.copyOf(conditions), wma);
@@ -269,6 +282,6 @@ public final class NapsterCodec {
                 return comparison;
             }
         }
-        throw new IllegalArgumentException("a search compares AT LEAST, AT BEST or EQUAL TO");
+        throw new IllegalArgumentException("a comparison in a search must be AT LEAST, AT BEST or EQUAL TO");
     }
 }

@@ -1,16 +1,16 @@
 package dev.starling.napster;
 
-/** What a client is told to do. */
+/** A command from the application to a Napster client. */
 public sealed interface NapsterCommand {
-    /** Go to the server, as this user. */
+    /** Logs in to the server. */
     record Enter(NapsterMessage.Login login) implements NapsterCommand {}
 
-    /** Share a file. */
+    /** Shares a file. */
     record Offer(NapsterMessage.Tune tune) implements NapsterCommand {}
 
-    /** Search. One after another. */
+    /** Searches for files. Only one search can run at a time. */
     record Find(String words) implements NapsterCommand {}
 
-    /** Ask for a file of a user. */
+    /** Requests a file from a user. */
     record Fetch(String nick, String file) implements NapsterCommand {}
 }

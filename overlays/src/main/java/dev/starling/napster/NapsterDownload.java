@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One file from one client, see {@link NapsterUpload}. Nothing parts the size from the bytes that follow it, so the size that
- * the search told has to be known.
+ * The state machine that downloads one file from another client; {@link NapsterUpload} describes the exchange. No
+ * delimiter separates the file size from the data that follows, so the size must be known from the search result.
  */
 public final class NapsterDownload implements Machine<TransferInput, TransferOutput> {
     private static final int ERROR_BYTES_MAX = 64;
@@ -23,22 +23,23 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
     private long offset;
     private boolean called;
     private boolean asked;
-    /** How many digits of the size have come. */
+    /** The number of digits of the size that have arrived. */
     private int matched;
 
     private boolean over;
 
     /**
-     * A download.
+     * Creates a download on an outgoing connection.
      *
-     * @param nick our own
-     * @param file as the server named it
-     * @param size of the whole file, as the search said
-     * @param offset what is there already
+     * @param nick the local user's nick
+     * @param file the file name as the server reported it
+     * @param size the size of the whole file in bytes, from the search result
+     * @param offset the number of bytes that were downloaded earlier
      */
     public NapsterDownload(String nick, String file, long size, long offset) {
         if (offset < 0 || offset > size) {
-            throw new IllegalArgumentException("of " + size + " bytes one cannot have " + offset + " already");
+            throw new IllegalArgumentException(
+                    "the offset must be from 0 to the file size " + size + ", not " + offset);
         }
         this.nick = Fields.word(nick);
         this.file = Fields.quoted(file);
@@ -47,14 +48,17 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         head = String.valueOf(size).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The same from a client that has connected to us, and has said which file it brings. */
+    /**
+     * Creates a download from a firewalled uploader that has connected to this client and has already announced the
+     * file.
+     */
     public static NapsterDownload called(String nick, String file, long size, long offset) {
         NapsterDownload download = new NapsterDownload(nick, file, size, offset);
         download.called = true;
         return download;
     }
 
-    /** How much of the file is there: what a later download goes on from. */
+    /** Returns the number of bytes downloaded so far, which is the offset at which a later download resumes. */
     public long offset() {
         return offset;
     }
@@ -74,13 +78,14 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
                 }
             }
             case TransferInput.Received in -> received(in.data(), env);
-            case TransferInput.Served in -> throw new IllegalStateException("a download serves nothing");
+            case TransferInput.Served in ->
+                throw new IllegalStateException("Served is not a valid input for a download");
             case TransferInput.Ended in ->
                 fail(
                         other.isEmpty() ? "closed" : "refused",
                         other.isEmpty()
                                 ? "the connection ended after " + offset + " bytes"
-                                : "the answer was: " + other,
+                                : "the uploader responded: " + other,
                         env);
         }
     }
@@ -107,7 +112,7 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
 
     private void ask(byte greeting, Env<? super TransferOutput> env) {
         if (greeting != '1') {
-            fail("bad-greeting", "a Napster client begins with 1", env);
+            fail("bad-greeting", "the uploader did not start with the greeting \"1\"", env);
             return;
         }
         asked = true;
@@ -115,14 +120,14 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         env.out(new TransferOutput.Send(WireText.bytes(nick + " " + file + " " + offset)));
     }
 
-    /** An error in words, or another size: it ends with the connection, or where it is long enough to be shown. */
+    /** Collects an error text or an unexpected size, until the connection ends or the text is long enough to report. */
     private void refusal(ByteBuffer data, Env<? super TransferOutput> env) {
         while (data.hasRemaining() && other.length() < ERROR_BYTES_MAX) {
             byte next = data.get();
             other.append(next >= ' ' && next < 127 ? (char) next : '?');
         }
         if (other.length() >= ERROR_BYTES_MAX) {
-            fail("refused", "the answer was: " + other, env);
+            fail("refused", "the uploader responded: " + other, env);
         }
     }
 

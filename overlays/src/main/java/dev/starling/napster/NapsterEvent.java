@@ -2,23 +2,26 @@ package dev.starling.napster;
 
 import java.util.List;
 
-/** What a client or the server tells. */
+/** An event that a Napster client or server reports. */
 public sealed interface NapsterEvent {
-    /** The server has let us in. */
+    /** The server has accepted the login. */
     record LoggedIn() implements NapsterEvent {}
 
-    /** A search is over. */
+    /** A search has completed. */
     record Found(String words, List<NapsterMessage.Result> results, long tookNs) implements NapsterEvent {}
 
-    /** A search, login or download came to nothing. */
+    /** A search, login or download request has failed. */
     record Failed(String what, String reason) implements NapsterEvent {}
 
-    /** The uploader is ready. */
+    /** The uploader has accepted a download request. */
     record Accepted(NapsterMessage.DownloadAccepted where) implements NapsterEvent {}
 
-    /** Somebody wants a file of ours and will connect. */
+    /** Another user has requested a local file and will connect. */
     record Wanted(String nick, String file) implements NapsterEvent {}
 
-    /** The server has served a request that waited so long; how many wait now. */
+    /**
+     * The server has processed a request. The event gives the request's time in the server and the remaining queue
+     * length.
+     */
     record Served(long waitedNs, int queued) implements NapsterEvent {}
 }

@@ -3,117 +3,123 @@ package dev.starling.napster;
 import dev.starling.core.IpAddress;
 import java.util.List;
 
-/** A message between a client and the server. Names of files and programs contain no quotes, nicks no blanks. */
+/**
+ * An OpenNap message between a client and the server. File and program names must not contain quotes, and nicks must
+ * not contain spaces.
+ */
 public sealed interface NapsterMessage {
-    /** 0: why a login was refused. */
+    /** Type 0: the reason why a login was refused. */
     record LoginError(String text) implements NapsterMessage {}
 
     /**
-     * 2: I am here.
+     * Type 2: a login request.
      *
-     * @param port where I take connections; 0 for nowhere
-     * @param client the program
-     * @param link 0 unknown, 1 a modem of 14.4 kbit/s … 10 T3 or better
+     * @param port the port on which the client accepts connections, or 0 if it is firewalled
+     * @param client the name of the client program
+     * @param link the link speed class: 0 for unknown, then from 1 (14.4 kbit/s modem) to 10 (T3 or better)
      */
     record Login(String nick, String password, int port, String client, int link) implements NapsterMessage {}
 
-    /** 3: welcome. */
+    /** Type 3: the login acknowledgement. */
     record LoginAccepted(String email) implements NapsterMessage {}
 
-    /** 100: I share this file. */
+    /** Type 100: the client shares a file. */
     record Share(Tune tune) implements NapsterMessage {}
 
-    /** 102: no longer. */
+    /** Type 102: the client stops sharing a file. */
     record Unshare(String file) implements NapsterMessage {}
 
     /**
-     * 200: who has this?
+     * Type 200: a search request.
      *
-     * @param words all of which are in the name
-     * @param resultsMax how many answers at most
-     * @param conditions that hold besides
-     * @param wma only files of Windows Media, whose digest is {@link #WMA}
+     * @param words the words that must all occur in the file name
+     * @param resultsMax the maximum number of results
+     * @param conditions further conditions that a result must meet
+     * @param wma whether to match only Windows Media files, whose digest is {@link #WMA}
      */
     record Search(String words, int resultsMax, List<Condition> conditions, boolean wma) implements NapsterMessage {
-        /** What clients give as the digest of a file of Windows Media. */
+        /** The digest value that clients report for a Windows Media file. */
         public static final String WMA = "WMA-FILE";
 
-        /** A search for files of any kind. */
+        /** Creates a search for files of any kind. */
         public Search(String words, int resultsMax, List<Condition> conditions) {
             this(words, resultsMax, conditions, false);
         }
     }
 
-    /** 201: an answer. */
+    /** Type 201: one search result. */
     record Result(Tune tune, String nick, IpAddress ip, int link) implements NapsterMessage {}
 
-    /** 202: no more answers. */
+    /** Type 202: the end of the search results. */
     record SearchEnd() implements NapsterMessage {}
 
-    /** 203: I want this file of that user. */
+    /** Type 203: a request to download a file from a user. */
     record Download(String nick, String file) implements NapsterMessage {}
 
-    /** 204: fetch it there; port 0 means that the other one cannot be reached. */
+    /**
+     * Type 204: the download acknowledgement, with the uploader's address. Port 0 means that the uploader is
+     * firewalled.
+     */
     record DownloadAccepted(String nick, IpAddress ip, int port, String file, String md5, int link)
             implements NapsterMessage {}
 
-    /** 206: it is not to be had. */
+    /** Type 206: the requested file is not available. */
     record NotAvailable(String nick, String file) implements NapsterMessage {}
 
-    /** 214: how much there is. */
+    /** Type 214: the server's statistics. */
     record Statistics(long users, long files, long gigabytes) implements NapsterMessage {}
 
-    /** 404: something else is wrong. */
+    /** Type 404: a general error message. */
     record Refused(String text) implements NapsterMessage {}
 
     /**
-     * 607: somebody wants this file of you.
+     * Type 607: an upload request, with which the server notifies a client that a user wants one of its files.
      *
-     * @param link of the one who wants it, as in {@link Login}
+     * @param link the requesting user's link speed class, as in {@link Login}
      */
     record UploadAsked(String nick, String file, int link) implements NapsterMessage {
-        /** Somebody whose line is unknown. */
+        /** Creates a request from a user whose link speed is unknown. */
         public UploadAsked(String nick, String file) {
             this(nick, file, 0);
         }
     }
 
-    /** 608: I give it. */
+    /** Type 608: the client accepts an upload request. */
     record UploadAccepted(String nick, String file) implements NapsterMessage {}
 
-    /** Any other, and one whose text is not as its type wants it. */
+    /** A message of any other type, or one whose payload does not match its type. */
     record Other(int type, String text) implements NapsterMessage {}
 
     /**
-     * A file that is shared.
+     * The metadata of a shared file.
      *
-     * @param md5 32 hexadecimal digits, of about the first 300 KB: decoration
-     * @param size in bytes
+     * @param md5 32 hexadecimal digits, the digest of about the first 300 KB; it is not verified
+     * @param size the size in bytes
      */
     record Tune(String file, String md5, long size, int kbps, int hertz, int seconds) {}
 
-    /** What else must hold of a result. */
+    /** An additional condition that a search result must meet. */
     record Condition(Field field, Comparison comparison, int value) {
-        /** Of what. */
+        /** The property that a condition tests. */
         public enum Field {
             LINESPEED,
             BITRATE,
             FREQ
         }
 
-        /** How. */
+        /** The comparison operator of a condition. */
         public enum Comparison {
             AT_LEAST,
             AT_BEST,
             EQUAL_TO;
 
-            /** As it is written. */
+            /** Returns the operator as it is written on the wire. */
             String words() {
                 return name().replace('_', ' ');
             }
         }
 
-        /** Whether it does. */
+        /** Returns whether a file, shared by a user with the given link speed class, meets this condition. */
         boolean holds(Tune tune, int link) {
             int measured = switch (field) {
                 case LINESPEED -> link;

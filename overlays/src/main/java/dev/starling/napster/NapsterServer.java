@@ -23,7 +23,7 @@ import dev.starling.napster.NapsterMessage.UploadAsked;
 import java.util.ArrayDeque;
 import java.util.function.IntFunction;
 
-/** The server: see the package. */
+/** The state machine of a Napster index server. The package documentation describes the protocol. */
 public final class NapsterServer
         implements Machine<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>> {
     private static final String NO_DIGEST = "00000000000000000000000000000000";
@@ -37,37 +37,37 @@ public final class NapsterServer
     private final Index index = new Index();
     private final UserRequests requests = new UserRequests(index);
     private final ArrayDeque<Request> queue = new ArrayDeque<>();
-    /** When the request at the head of the queue is done. */
+    /** The time at which the request at the head of the queue completes. */
     private long headDoneNs = Env.NEVER;
 
     private long refused;
 
     /**
-     * A server that nobody knows yet.
+     * Creates a server without users.
      *
-     * @param addressOf where a peer's connection comes from
+     * @param addressOf maps a peer to the source address of its connection
      */
     public NapsterServer(NapsterConfig config, IntFunction<IpAddress> addressOf) {
         this.config = config;
         this.addressOf = addressOf;
     }
 
-    /** How many users are logged in. */
+    /** Returns the number of logged-in users. */
     public int users() {
         return index.users();
     }
 
-    /** How many files are known. */
+    /** Returns the number of indexed files. */
     public int files() {
         return index.files();
     }
 
-    /** How many requests wait. */
+    /** Returns the number of queued requests. */
     public int queued() {
         return queue.size();
     }
 
-    /** How many were refused because too many waited. */
+    /** Returns the number of requests that were refused because the queue was full. */
     public long refused() {
         return refused;
     }
@@ -88,7 +88,7 @@ public final class NapsterServer
             case OverlayInput.LinkDown<NapsterMessage, NapsterCommand> in -> index.leave(in.peer());
             case OverlayInput.LinkUp<NapsterMessage, NapsterCommand> in -> {}
             case OverlayInput.Command<NapsterMessage, NapsterCommand> in ->
-                throw new IllegalArgumentException("a server takes no commands");
+                throw new IllegalArgumentException("a Napster server accepts no commands");
         }
     }
 
@@ -106,7 +106,9 @@ public final class NapsterServer
         }
     }
 
-    /** Several may be due at once where service is faster than the world's clock ticks. */
+    /**
+     * Processes all due requests. Several can be due at once if the service time is shorter than the clock resolution.
+     */
     private void serveDue(Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         while (env.nowNs() >= headDoneNs) {
             Request done = queue.remove();
@@ -152,7 +154,7 @@ public final class NapsterServer
             }
             case Download m -> download(user, m, env);
             case UploadAccepted m -> accepted(user, m, env);
-            case Login m -> throw new IllegalStateException("handled before");
+            case Login m -> throw new IllegalStateException("a login should have been handled earlier");
             case LoginError m -> unknown(from, env);
             case LoginAccepted m -> unknown(from, env);
             case Result m -> unknown(from, env);
@@ -166,7 +168,7 @@ public final class NapsterServer
         }
     }
 
-    /** Whether the answers that name this file fit into messages. */
+    /** Returns whether the responses that mention this file can be encoded. */
     private static boolean isSayable(NapsterMessage.Tune tune) {
         return tune.file().length() <= FILE_CHARS_MAX
                 && !tune.file().contains("\"")
@@ -195,7 +197,7 @@ public final class NapsterServer
         if (owner == null || !owner.files.containsKey(wanted.file())) {
             send(asker.peer, new NotAvailable(wanted.nick(), wanted.file()), env);
         } else if (owner.login.port() == 0) {
-            // Nobody can connect to it: the asker has to ask for the other direction.
+            // The uploader is firewalled, so the downloader must send an alternate download request.
             send(asker.peer, accepted(owner, wanted.file()), env);
         } else {
             send(owner.peer, new UploadAsked(asker.login.nick(), wanted.file(), asker.login.link()), env);

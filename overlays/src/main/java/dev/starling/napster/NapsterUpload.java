@@ -13,11 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One file for one client that has connected: says {@code 1}, reads {@code GET nick "file" offset}, answers with the size in
- * digits and the bytes right behind it.
+ * The state machine that uploads one file to another client. It sends {@code 1}, reads {@code GET nick "file" offset},
+ * and responds with the file size in decimal digits, directly followed by the data.
  */
 public final class NapsterUpload implements Machine<TransferInput, TransferOutput> {
-    /** Nothing ends a request but a pause, so what has come is taken for whole once it has all its parts. */
+    /** A request has no terminator, so it is considered complete as soon as it has all its parts. */
     private static final Pattern REQUEST = Pattern.compile("GET ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
 
     private static final int REQUEST_BYTES_MAX = 2_048;
@@ -30,7 +30,11 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     private boolean serving;
     private boolean over;
 
-    /** @param files what is given, by index */
+    /**
+     * Creates an upload on an incoming connection.
+     *
+     * @param files the shared files by index
+     */
     public NapsterUpload(Map<Long, Offered> files) {
         this(files, false);
     }
@@ -40,7 +44,7 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
         this.calls = calls;
     }
 
-    /** For a client that has been greeted with {@code 1} already. */
+    /** Creates an upload for a client to which the greeting {@code 1} has already been sent. */
     public static NapsterUpload greeted(Map<Long, Offered> files) {
         NapsterUpload upload = new NapsterUpload(files);
         upload.greeted = true;
@@ -48,10 +52,11 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     }
 
     /**
-     * For a client that cannot connect to us: we have connected to it, and say which file we bring.
+     * Creates an upload on an outgoing connection to a downloader that cannot connect to this client. The uploader
+     * announces the file.
      *
-     * @param nick our own
-     * @param index of the file
+     * @param nick the local user's nick
+     * @param index the index of the file
      */
     public static NapsterUpload calling(String nick, long index, Offered file) {
         NapsterUpload upload = new NapsterUpload(Map.of(index, file), true);
@@ -104,7 +109,7 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
         }
     }
 
-    /** After the greeting the offset comes, which nothing ends but a pause. */
+    /** Reads the downloader's greeting and then its offset, which has no terminator. */
     private void asked(String text, Env<? super TransferOutput> env) {
         String offset = text;
         if (!greeted) {

@@ -9,7 +9,10 @@ import dev.starling.napster.NapsterMessage.Refused;
 import dev.starling.napster.NapsterMessage.Statistics;
 import dev.starling.napster.NapsterMessage.Tune;
 
-/** What clients ask a server for beside searches and downloads: browsing, messages to each other, who is here. */
+/**
+ * Handles the client requests other than searches and ordinary downloads, such as browsing, private messages and user
+ * lookups.
+ */
 final class UserRequests {
     static final int NICK_CHECK = 7;
     static final int NICK_CHARS_MAX = 64;
@@ -44,7 +47,7 @@ final class UserRequests {
         return nick.length() <= NICK_CHARS_MAX && Fields.isWord(nick);
     }
 
-    /** Asked before a first login. */
+    /** Returns the response to a nick check, which a client sends before its first login. */
     Other nickCheck(String nick) {
         if (!isNick(nick)) {
             return new Other(NICK_INVALID, "");
@@ -70,7 +73,7 @@ final class UserRequests {
             }
             case MESSAGE, PING, PONG -> passOn(user, request, env);
             default -> {
-                // Counts of transfers, of which we keep none, want no answer.
+                // Transfer notifications need no response, and this server does not count transfers.
                 if (request.type() < DOWNLOAD_BEGINS || request.type() > UPLOAD_ENDS) {
                     refuse(
                             user,
@@ -91,7 +94,7 @@ final class UserRequests {
         NapsterServer.send(user.peer, new Other(BROWSE_END, nick), env);
     }
 
-    /** Asks somebody whom nobody can connect to for the other direction. */
+    /** Handles an alternate download request by asking the firewalled uploader to connect to the downloader. */
     private void push(Index.User user, String text, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         String nick;
         String file;
@@ -114,7 +117,7 @@ final class UserRequests {
         }
     }
 
-    /** To the user whom the text begins with, who is told the sender in that place. */
+    /** Forwards a message to the user named at the start of its text, replacing that nick with the sender's. */
     private void passOn(Index.User from, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         int blank = request.text().indexOf(' ');
         String nick = blank < 0 ? request.text() : request.text().substring(0, blank);

@@ -9,8 +9,9 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Texts as bytes. Programs of the time sent names in the character set of their machine, today's send UTF-8: what is none stays in the text as halves of pairs,
- * which are the same bytes again when they are sent. Only so can somebody ask for the file that another one has named.
+ * A lossless conversion between wire bytes and strings. Old clients sent names in their local character set, while
+ * current ones send UTF-8. Bytes that are not valid UTF-8 are decoded to lone surrogates, which encode back to the same
+ * bytes. This lets a client request a file by exactly the name that another client shared.
  */
 final class WireText {
     private static final int HALF = 0xdc00;
@@ -49,7 +50,10 @@ final class WireText {
         return c >= HALF + HIGH_BYTES && c <= HALF + 0xff;
     }
 
-    /** For people, and for names of files: what is not UTF-8 is read as most of these programs meant it, as Latin-1. */
+    /**
+     * Converts text for display or for use as a file name. Bytes that are not UTF-8 are read as Latin-1, which most old
+     * clients used.
+     */
     static String readable(String text) {
         return text.codePoints()
                 .map(c -> isByte(c) ? c - HALF : c)

@@ -1,5 +1,5 @@
 /**
- * Napster: one server knows who shares what; peers ask it, and fetch from each other.
+ * Napster: a central server indexes the shared files, and clients search there and download directly from each other.
  *
  * <pre>
  * client                         server                        uploader
@@ -9,11 +9,11 @@
  *   DOWNLOAD             ───►    UPLOAD_ASKED          ───►
  *                                                      ◄───    UPLOAD_ACCEPTED
  *                        ◄───    DOWNLOAD_ACCEPTED
- *   (a connection of their own)  ◄────────────────────────►
+ *   (direct connection)          ◄────────────────────────►
  * </pre>
  *
- * <p>The server serves one request after another at a rate; what waits longer than its queue is refused. When it is gone, so
- * is the network. Message formats are those of OpenNap ({@code docs/protocol/napster.md}).
+ * <p>The server handles requests sequentially at a fixed rate and refuses them when its queue is full. It is a single
+ * point of failure. The message formats are those of OpenNap ({@code docs/protocol/napster.md}).
  */
 @NullMarked
 package dev.starling.napster;

@@ -7,12 +7,15 @@ import dev.starling.core.OverlayOutput;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A peer that computes its own trust with the others: see the package. Rounds begin at once everywhere. */
+/**
+ * The state machine of a peer that computes its global trust value with EigenTrust. Rounds must start at the same time
+ * on all peers. The package documentation gives the formula.
+ */
 public final class EigenTrustMachine
         implements Machine<OverlayInput<TrustMessage, TrustCommand>, OverlayOutput<TrustMessage, TrustEvent>> {
     private final TrustConfig config;
     private final int self;
-    /** Good less bad dealings, by peer. */
+    /** The number of good minus bad transactions, by peer. */
     private final Map<Integer, Integer> balance = new TreeMap<>();
 
     private double trust;
@@ -20,14 +23,14 @@ public final class EigenTrustMachine
     private int round;
     private long nextNs = Env.NEVER;
 
-    /** A peer that has no opinion yet. */
+    /** Creates a peer without ratings. */
     public EigenTrustMachine(TrustConfig config, int self) {
         this.config = config;
         this.self = self;
         trust = config.prior(self);
     }
 
-    /** Its own trust, of 1 that all have together. */
+    /** Returns this peer's global trust value. The values of all peers sum to 1. */
     public double trust() {
         return trust;
     }
@@ -57,7 +60,7 @@ public final class EigenTrustMachine
                 }
             }
             case OverlayInput.Received<TrustMessage, TrustCommand> in -> {
-                // What is no share of this round, or more than anybody has, is nothing.
+                // Ignore a share that belongs to another round or is outside the range 0 to 1.
                 if (in.message() instanceof TrustMessage.Share share
                         && share.round() == round
                         && share.value() >= 0
@@ -86,7 +89,10 @@ public final class EigenTrustMachine
         }
     }
 
-    /** Sends all of its trust on: to those it rates well, by how well; where there are none, to the pre-trusted. */
+    /**
+     * Distributes this peer's trust to the peers that it rates positively, in proportion to their ratings, or to the
+     * pre-trusted peers if there are no such ratings.
+     */
     private void share(Env<? super OverlayOutput<TrustMessage, TrustEvent>> env) {
         round++;
         nextNs = env.nowNs() + config.every().toNanos();

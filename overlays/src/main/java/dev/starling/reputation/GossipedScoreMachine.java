@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A peer that tells random others its counts and believes theirs. The last report of each reporter on each subject
- * counts.
+ * The state machine of a peer that gossips its transaction counts to random peers and trusts their reports. Only the
+ * latest report of each reporter about each subject counts.
  */
 public final class GossipedScoreMachine
         implements Machine<OverlayInput<TrustMessage, TrustCommand>, OverlayOutput<TrustMessage, TrustEvent>> {
     private static final int FANOUT = 5;
-    /** More than anybody's own dealings are worth in one report. */
+    /** The cap on each count in a received report, which limits the influence of one reporter. */
     private static final int COUNT_MAX = 20;
 
     private record Counts(int good, int bad) {}
@@ -25,17 +25,20 @@ public final class GossipedScoreMachine
     private final int self;
     private final View view;
     private final Map<Integer, Counts> own = new TreeMap<>();
-    /** By subject, then by reporter. */
+    /** The received reports, by subject and then by reporter. */
     private final Map<Integer, Map<Integer, Counts>> heard = new TreeMap<>();
 
-    /** A peer that has no opinion yet. */
+    /** Creates a peer without ratings. */
     public GossipedScoreMachine(TrustConfig config, int self, View view) {
         this.config = config;
         this.self = self;
         this.view = view;
     }
 
-    /** The chance that dealing with this peer goes well, from all that is known (Laplace): 0.5 where nothing is. */
+    /**
+     * Returns the estimated probability that a transaction with the peer goes well, by Laplace's rule of succession
+     * over local and reported counts. Without data the result is 0.5.
+     */
     public double score(int peer) {
         Counts mine = own.getOrDefault(peer, new Counts(0, 0));
         double good = mine.good() + 1.0;

@@ -1,10 +1,10 @@
 package dev.starling.reputation;
 
-/** What a peer is told. */
+/** A command from the application to a reputation protocol. */
 public sealed interface TrustCommand {
-    /** It has dealt with a peer so often, well or badly; counts add up. */
+    /** Records good and bad transactions with a peer. The counts accumulate. */
     record Rated(int peer, int good, int bad) implements TrustCommand {}
 
-    /** Begin to compute, or to gossip, anew. */
+    /** Starts a new EigenTrust computation or gossip round. */
     record Begin() implements TrustCommand {}
 }

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How trust is put together.
+ * The parameters of the reputation protocols.
  *
- * @param preTrusted peers that are trusted by all from the start; may be empty, then all are
- * @param weight of the pre-trusted in each round: a
- * @param every how long a round lasts
- * @param rounds of EigenTrust
- * @param peers how many there are
- * @param ratedMax peers that one has an opinion on
+ * @param preTrusted the peers that all peers trust initially; if it is empty, all peers are pre-trusted
+ * @param weight the weight a of the pre-trusted peers in each round
+ * @param every the length of a round
+ * @param rounds the number of EigenTrust rounds
+ * @param peers the number of peers in the network
+ * @param ratedMax the maximum number of peers that one peer rates
  */
 public record TrustConfig(
         List<Integer> preTrusted, double weight, Duration every, int rounds, int peers, int ratedMax) {
@@ -19,12 +19,12 @@ public record TrustConfig(
         preTrusted = List.copyOf(preTrusted);
         if (!(weight >= 0 && weight <= 1) || !every.isPositive() || rounds < 1 || peers < 1 || ratedMax < 1) {
             throw new IllegalArgumentException(
-                    "trust takes a weight from 0 to 1, and rounds, peers and limits from 1 on, not " + weight + ", "
-                            + rounds + ", " + peers + ", " + ratedMax);
+                    "weight must be from 0 to 1, and the other values must be positive: weight " + weight + ", every "
+                            + every + ", rounds " + rounds + ", peers " + peers + ", ratedMax " + ratedMax);
         }
     }
 
-    /** The share of trust that a peer has before anybody has dealt with anybody. */
+    /** Returns a peer's initial trust p(i), before any transaction. */
     double prior(int peer) {
         if (preTrusted.isEmpty()) {
             return 1.0 / peers;

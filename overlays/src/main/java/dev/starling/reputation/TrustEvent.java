@@ -1,4 +1,4 @@
 package dev.starling.reputation;
 
-/** What a peer tells: its own trust after a round of EigenTrust. */
+/** The event that reports a peer's global trust value after an EigenTrust round. */
 public record TrustEvent(int round, double trust) {}

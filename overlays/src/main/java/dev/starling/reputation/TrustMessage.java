@@ -1,18 +1,18 @@
 package dev.starling.reputation;
 
-/** What peers send. */
+/** A message of the reputation protocols. */
 public sealed interface TrustMessage {
     /**
-     * EigenTrust: so much of the sender's trust is the receiver's.
+     * The part of the sender's EigenTrust value that it passes to the receiver.
      *
-     * @param round counted from 1
+     * @param round the round number, starting at 1
      */
     record Share(int round, double value) implements TrustMessage {}
 
     /**
-     * Gossip: what somebody thinks of a peer.
+     * A gossiped report of one peer's transactions with another.
      *
-     * @param reporter whose counts these are, as the sender says
+     * @param reporter the peer whose counts these are, as claimed by the sender
      */
     record Report(int reporter, int subject, int good, int bad) implements TrustMessage {}
 }

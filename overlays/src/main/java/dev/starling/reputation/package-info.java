@@ -1,13 +1,14 @@
 /**
- * Reputation: what peers think of each other, put together.
+ * Reputation systems, which aggregate the ratings that peers give each other.
  *
  * <pre>
- * gossip       own counts of good and bad ──► random peers; a score is what all heard reports add up to, forged or not
- * EigenTrust   t(i) = (1 − a)·Σ c(j,i)·t(j) + a·p(i), round by round: each peer sends what it holds on to those it rates well
+ * gossip       own counts of good and bad ──► random peers; a score sums all received reports, forged or not
+ * EigenTrust   t(i) = (1 − a)·Σ c(j,i)·t(j) + a·p(i), in rounds: each peer passes its trust to the peers it rates well
  * </pre>
  *
- * <p>EigenTrust (Kamvar, Schlosser, Garcia-Molina 2003) in its basic distributed form: each peer computes its own value. Peers
- * that lie about that value are kept from it by score managers, which are not here; colluders lie in whom they rate well.
+ * <p>EigenTrust (Kamvar, Schlosser, Garcia-Molina 2003) is implemented in its basic distributed form, in which each
+ * peer computes its own value. Score managers, which prevent a peer from lying about that value, are not implemented.
+ * Colluding peers lie in their ratings instead.
  */
 @NullMarked
 package dev.starling.reputation;

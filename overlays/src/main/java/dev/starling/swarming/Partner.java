@@ -3,29 +3,29 @@ package dev.starling.swarming;
 import dev.starling.bittorrent.swarm.Slots;
 import java.util.BitSet;
 
-/** What a peer knows of a neighbour. */
+/** The state that a swarm peer holds for one neighbour. */
 final class Partner implements Slots.Candidate {
     static final int NOTHING = -1;
 
     final int peer;
     BitSet pieces = new BitSet();
-    /** They want something of us. */
+    /** Whether the neighbour is interested in this peer. */
     boolean interested;
-    /** We want something of them, and have said so. */
+    /** Whether this peer has declared interest in the neighbour. */
     boolean wanted;
-    /** They let us ask. */
+    /** Whether the neighbour has unchoked this peer. */
     boolean open;
-    /** We let them ask. */
+    /** Whether this peer has unchoked the neighbour. */
     boolean unchoked;
-    /** Pieces that came from them in this round and the one before. */
+    /** The number of pieces received from the neighbour in this round. The next field counts the previous round. */
     int gaveNow;
 
     int gaveBefore;
-    /** What we have asked them for. */
+    /** The piece that this peer has requested from the neighbour. */
     int asked = NOTHING;
-    /** What they have asked us for. */
+    /** The piece that the neighbour has requested from this peer. */
     int asks = NOTHING;
-    /** The round in which they were last unchoked: whose turn it is. */
+    /** The round in which the neighbour was last unchoked, which determines the round-robin order. */
     int lastTurn = NOTHING;
 
     Partner(int peer) {

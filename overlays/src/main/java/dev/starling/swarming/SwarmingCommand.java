@@ -1,4 +1,4 @@
 package dev.starling.swarming;
 
-/** What a peer of a swarm is told: to begin, with its neighbours linked. */
+/** The command that starts a swarm peer once its neighbours are linked. */
 public record SwarmingCommand() {}

@@ -3,15 +3,15 @@ package dev.starling.swarming;
 import java.time.Duration;
 
 /**
- * How a swarm exchanges.
+ * The parameters of a swarm.
  *
- * @param pieces of the file
- * @param slots peers that are unchoked for what they give: 4; one more by luck
- * @param rechokeEvery how often that is decided anew: 10 s
- * @param optimisticRounds after so many of those another one is tried: 3
- * @param selection which piece is asked for
- * @param reciprocal whether those who give most are unchoked; else all slots go by luck
- * @param neighboursMax links
+ * @param pieces the number of pieces in the file
+ * @param slots the number of regular unchoke slots, 4 by default; one more peer is unchoked optimistically
+ * @param rechokeEvery the interval between choking rounds; 10 s by default
+ * @param optimisticRounds the number of rounds after which the optimistic unchoke rotates; 3 by default
+ * @param selection the piece selection strategy
+ * @param reciprocal whether the best uploaders are unchoked (tit-for-tat); otherwise all slots are assigned at random
+ * @param neighboursMax the maximum number of links
  */
 public record SwarmingConfig(
         int pieces,
@@ -21,23 +21,24 @@ public record SwarmingConfig(
         Selection selection,
         boolean reciprocal,
         int neighboursMax) {
-    /** Which piece is asked for next. */
+    /** The piece selection strategy. */
     public enum Selection {
         RAREST,
         RANDOM
     }
 
-    /** As BitTorrent does, 200 pieces. */
+    /** BitTorrent's values, for a file of 200 pieces. */
     public static final SwarmingConfig DEFAULT =
             new SwarmingConfig(200, 4, Duration.ofSeconds(10), 3, Selection.RAREST, true, 200);
 
     public SwarmingConfig {
         if (pieces < 1 || pieces > 1 << 20 || slots < 1 || slots > 100 || optimisticRounds < 1 || neighboursMax < 1) {
-            throw new IllegalArgumentException("a swarm has 1 to 2^20 pieces, 1 to 100 slots and limits from 1 on, not "
-                    + pieces + ", " + slots + ", " + optimisticRounds + ", " + neighboursMax);
+            throw new IllegalArgumentException(
+                    "a swarm needs 1 to 2^20 pieces, 1 to 100 slots and limits of at least 1, not " + pieces + ", "
+                            + slots + ", " + optimisticRounds + ", " + neighboursMax);
         }
         if (!rechokeEvery.isPositive()) {
-            throw new IllegalArgumentException("a round takes time");
+            throw new IllegalArgumentException("rechokeEvery must be positive, not " + rechokeEvery);
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.starling.swarming;
 
-/** What a peer of a swarm tells. */
+/** An event that a swarm peer reports. */
 public sealed interface SwarmingEvent {
-    /** A piece has come from a peer; so many are there now. */
+    /** A piece has arrived from a neighbour, and the peer now has {@code have} pieces. */
     record Got(int piece, int from, int have) implements SwarmingEvent {}
 
-    /** All pieces are there. */
+    /** The peer has all pieces. */
     record Complete() implements SwarmingEvent {}
 }

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** A peer of a swarm: see the package. */
+/** The state machine of a swarm peer. The package documentation describes the protocol. */
 public final class SwarmingMachine
         implements Machine<
                 OverlayInput<SwarmingMessage, SwarmingCommand>, OverlayOutput<SwarmingMessage, SwarmingEvent>> {
@@ -37,16 +37,17 @@ public final class SwarmingMachine
     private int served;
 
     /**
-     * A peer.
+     * Creates a peer.
      *
-     * @param pieceTime how long its uplink takes for a piece
+     * @param pieceTime the time that its uplink needs to send one piece
      * @param gives false for a free rider
-     * @param have the pieces that it begins with, taken over
-     * @param neighbours the links that are up from the start
+     * @param have the initial pieces; the machine takes ownership of the set
+     * @param neighbours the peers whose links are up from the start
      */
     public SwarmingMachine(SwarmingConfig config, Duration pieceTime, boolean gives, BitSet have, int... neighbours) {
         if (!pieceTime.isPositive() || have.length() > config.pieces()) {
-            throw new IllegalArgumentException("a piece takes time, and there are " + config.pieces());
+            throw new IllegalArgumentException(
+                    "pieceTime must be positive, and the initial pieces must be numbered below " + config.pieces());
         }
         this.config = config;
         pieceNs = pieceTime.toNanos();
@@ -63,7 +64,7 @@ public final class SwarmingMachine
         return partners.size() < config.neighboursMax() && partners.putIfAbsent(peer, new Partner(peer)) == null;
     }
 
-    /** Whether all pieces are here. */
+    /** Returns whether the peer has all pieces. */
     public boolean complete() {
         return have.cardinality() == config.pieces();
     }
@@ -80,7 +81,7 @@ public final class SwarmingMachine
         switch (input) {
             case OverlayInput.Command<SwarmingMessage, SwarmingCommand> in -> {
                 partners.values().forEach(partner -> greet(partner, env));
-                // Not all at once.
+                // Randomize the first round, so that the peers are not synchronized.
                 rechokeAtNs = env.nowNs()
                         + 1
                         + env.random().nextLong(config.rechokeEvery().toNanos());
@@ -160,7 +161,7 @@ public final class SwarmingMachine
         }
     }
 
-    /** Says whether we want something of them, where that has changed, and asks where we may. */
+    /** Notifies the neighbour if this peer's interest has changed, and requests a piece if it is unchoked. */
     private void wish(Partner partner, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         boolean wanted = false;
         for (int piece = partner.pieces.nextSetBit(0);
@@ -187,7 +188,7 @@ public final class SwarmingMachine
         }
     }
 
-    /** A piece that they have and we neither have nor have asked for. */
+    /** Selects a piece that the neighbour has and that this peer neither has nor has requested. */
     private int choose(Partner partner, RandomGenerator random) {
         int chosen = Partner.NOTHING;
         int ties = 0;
@@ -200,7 +201,7 @@ public final class SwarmingMachine
                 chosen = piece;
                 ties = 1;
             } else if (!rarest || copies[piece] == copies[chosen]) {
-                // Each of those that are alike is equally likely in the end.
+                // Reservoir sampling makes all tied pieces equally likely.
                 ties++;
                 chosen = random.nextInt(ties) == 0 ? piece : chosen;
             }
@@ -212,7 +213,7 @@ public final class SwarmingMachine
         if (piece < 0 || piece >= config.pieces()) {
             return;
         }
-        // One that was on its way when they choked us is welcome too.
+        // A piece that was in flight when the neighbour choked this peer is also accepted.
         partner.gaveNow++;
         if (piece == partner.asked) {
             partner.asked = Partner.NOTHING;
@@ -243,7 +244,7 @@ public final class SwarmingMachine
         }
     }
 
-    /** The uplink has had time for a piece: to the next of those who wait, in turn. */
+    /** Sends one piece to the next waiting neighbour in round-robin order, once the uplink has had time for it. */
     private void serve(Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         List<Partner> waiting = new ArrayList<>();
         for (Partner partner : partners.values()) {
@@ -257,7 +258,7 @@ public final class SwarmingMachine
         Partner next = waiting.get(served++ % waiting.size());
         send(next, new Piece(next.asks), env);
         next.asks = Partner.NOTHING;
-        // Whoever got one asks for the next at once.
+        // Keep the uplink busy, because the receiver requests its next piece immediately.
         sentAtNs = env.nowNs() + pieceNs;
     }
 

@@ -2,23 +2,23 @@ package dev.starling.swarming;
 
 import java.util.BitSet;
 
-/** What peers of a swarm say. */
+/** A message between swarm peers. */
 public sealed interface SwarmingMessage {
-    /** I have these pieces; not changed by anybody any more. */
+    /** The sender's bitfield. The set must not be modified. */
     record Pieces(BitSet pieces) implements SwarmingMessage {}
 
-    /** I have this piece now. */
+    /** Announces that the sender has obtained a piece. */
     record Have(int piece) implements SwarmingMessage {}
 
-    /** You have something that I lack, or no longer. */
+    /** States whether the sender is interested in the receiver's pieces. */
     record Interest(boolean wanted) implements SwarmingMessage {}
 
-    /** You may ask me, or no longer. */
+    /** Chokes or unchokes the receiver. */
     record Choke(boolean choked) implements SwarmingMessage {}
 
-    /** Give me this piece. */
+    /** Requests a piece. */
     record Request(int piece) implements SwarmingMessage {}
 
-    /** Here it is. */
+    /** Delivers a piece. */
     record Piece(int piece) implements SwarmingMessage {}
 }

@@ -3,9 +3,9 @@ package dev.starling.work;
 import dev.starling.core.Bytes;
 
 /**
- * What a unit comes to, as somebody says. Equal programs and inputs have equal answers everywhere.
+ * The result that a worker reports for a unit. The same program and input yield the same answer on every machine.
  *
- * @param digest of the result, however the program ended
- * @param fuel the steps that it took
+ * @param digest the digest of the result, regardless of how the program ended
+ * @param fuel the number of steps that the computation took
  */
 public record Answer(Bytes digest, long fuel) {}

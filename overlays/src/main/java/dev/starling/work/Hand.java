@@ -3,31 +3,34 @@ package dev.starling.work;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A worker as the submitter knows it. */
+/** The state that a submitter holds for one worker. */
 final class Hand {
     final int number;
     final boolean own;
     final List<LentUnit> leases = new ArrayList<>();
-    /** Those it has given an answer to. */
+    /** The units for which the worker has reported a result. */
     final List<Unit> answered = new ArrayList<>();
 
-    /** Not known of those from before a restart until they are back. */
+    /**
+     * The worker's location (see {@link Workers#place}). After a restart of the submitter, it is unknown until the
+     * worker reconnects.
+     */
     long place;
-    /** Units given back without a result since its last answer. */
+    /** The number of units that the worker has returned without a result since its last result. */
     int failures;
-    /** It gets nothing before this time, once it has too many failures. */
+    /** The time until which the worker gets no units if it has too many failures. */
     long restsUntilNs;
 
-    /** How many it would hold. */
+    /** The number of units that the worker is willing to hold. */
     int room;
 
     long heardNs;
-    /** Answers that others have confirmed since it was wrong the last time. */
+    /** The number of results that other workers have confirmed since the worker was last wrong. */
     int confirmed;
 
     int faults;
     long credit;
-    /** It gets nothing more: it was wrong, or does not run the program. */
+    /** Whether the worker gets no more units, because it was wrong or refuses the program. */
     boolean out;
 
     Hand(int number, boolean own, long place) {

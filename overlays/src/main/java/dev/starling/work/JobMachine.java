@@ -17,22 +17,25 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The submitter of one job, who is its referee: see the package. */
+/**
+ * The state machine of the submitter of one job, which leases out the units and validates the results. The package
+ * documentation describes the protocol.
+ */
 public final class JobMachine
         implements Machine<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> {
-    /** More than any computer has cores. */
+    /** The cap on a worker's announced capacity, which exceeds the core count of any machine. */
     private static final int ROOM_MAX = 4096;
 
     private static final int WORKERS_MAX = 65_536;
-    /** While more wait for the submitter's own computer, others decide. */
+    /** The maximum number of disputes queued for the local worker. Further disputes are decided by remote workers. */
     private static final int DISPUTES_MAX = 100;
-    /** A lease that its worker does not name so long after may have been lost on its way. */
+    /** The time after which a lease that its worker does not report is presumed lost in transit. */
     private static final long ON_THE_WAY_NS = Duration.ofSeconds(10).toNanos();
-    /** So long a worker has to come back when its link is gone. */
+    /** The time that a disconnected worker has to reconnect before its leases expire. */
     private static final long RETURN_NS = Duration.ofSeconds(15).toNanos();
-    /** So long after a restart workers go on with what they had. */
+    /** The time after a restart of the submitter during which workers may claim the units that they held. */
     private static final long CLAIMS_NS = Duration.ofMinutes(2).toNanos();
-    /** Of what is out for long somebody else gets a copy when there is nothing else left. */
+    /** The number of oldest leases examined when no unit is left and a slow unit is to be replicated. */
     private static final int COPIES_LOOKED_AT = 64;
 
     private static final int COPIES_MAX = 2;
@@ -46,11 +49,11 @@ public final class JobMachine
     private final Supply supply;
     private final Map<Integer, Hand> hands = new TreeMap<>();
     private final ExpiryHeap<LentUnit> expiry = new ExpiryHeap<>();
-    /** Oldest first. */
+    /** The active leases, oldest first. */
     private final Set<LentUnit> lent = new LinkedHashSet<>();
-    /** Who has room, and got nothing. */
+    /** The workers that have free capacity but received no unit. */
     private final Set<Hand> idle = new LinkedHashSet<>();
-    /** The submitter's own computer. */
+    /** The workers on the submitter's own machine. */
     private final Set<Hand> own = new LinkedHashSet<>();
 
     private int left;
@@ -62,7 +65,11 @@ public final class JobMachine
     private boolean recalled;
     private boolean finished;
 
-    /** @param count units, from number 0 on */
+    /**
+     * Creates a job.
+     *
+     * @param count the number of units, which are numbered from 0
+     */
     public JobMachine(WorkRules rules, int count, Workers workers) {
         this.rules = rules;
         this.workers = workers;
@@ -72,29 +79,29 @@ public final class JobMachine
         referee = new Referee(rules, this::decides, this::changed);
     }
 
-    /** Units without an answer. */
+    /** Returns the number of units that are neither settled nor abandoned. */
     public int left() {
         return left;
     }
 
-    /** Answers that came, of whatever use. */
+    /** Returns the number of results received for requested units, including redundant and wrong ones. */
     public long computations() {
         return computations;
     }
 
-    /** Whether most of what this worker says is taken without a second opinion. */
+    /** Returns whether the worker is trusted, so that most of its results are accepted without replication. */
     public boolean trusts(int worker) {
         Hand hand = hands.get(worker);
         return hand != null && referee.trusts(hand);
     }
 
-    /** Steps of this worker's answers that were accepted. */
+    /** Returns the total number of steps of the worker's accepted results. */
     public long credit(int worker) {
         Hand hand = hands.get(worker);
         return hand == null ? 0 : hand.credit;
     }
 
-    /** Who has a unit now, or has given an answer. */
+    /** Returns the workers that hold a lease on the unit or have reported a result for it. */
     public List<Integer> parts(int unit) {
         List<Integer> who = new ArrayList<>();
         Unit present = units[unit];
@@ -105,34 +112,34 @@ public final class JobMachine
         return who;
     }
 
-    /** How far a unit is. */
+    /** The progress of a unit. */
     public enum Stage {
         WAITING,
-        /** Somebody has it. */
+        /** The unit is leased to a worker. */
         LENT,
-        /** There is an answer, and it has to be confirmed. */
+        /** The unit has a result that awaits confirmation. */
         ANSWERED,
-        /** Two workers differ. */
+        /** Two workers have reported different results. */
         DISPUTED,
         DONE,
-        /** Nobody came to an end with it. */
+        /** No worker could complete the unit. */
         GIVEN_UP
     }
 
-    /** How far a unit is. */
+    /** Returns the progress of a unit. */
     public Stage stage(int unit) {
         Unit present = units[unit];
         return present == null ? Stage.WAITING : present.stage();
     }
 
     /**
-     * A unit that somebody has.
+     * A lease of a unit to a worker.
      *
-     * @param sinceNs when he got it
+     * @param sinceNs the time at which the lease began
      */
     public record Loan(int unit, int worker, long sinceNs) {}
 
-    /** Who has which units, and at most so many: those first that are out for longest. */
+    /** Returns up to {@code limit} active leases, oldest first. */
     public List<Loan> loans(int most) {
         return lent.stream()
                 .limit(most)
@@ -140,7 +147,10 @@ public final class JobMachine
                 .toList();
     }
 
-    /** Who has answered, and whether that is the answer by now; nothing is said of those before a restart. */
+    /**
+     * Returns the workers that have reported a result for the unit, each with whether that result is the accepted one.
+     * Results from before a restart may be missing.
+     */
     public Map<Integer, Boolean> answers(int unit) {
         Map<Integer, Boolean> said = new TreeMap<>();
         Unit present = units[unit];
@@ -188,7 +198,7 @@ public final class JobMachine
             case OverlayInput.Command<WorkMessage, WorkCommand> in -> command(in.command(), env);
             case OverlayInput.Tick<WorkMessage, WorkCommand> in -> expire(env);
             case OverlayInput.LinkDown<WorkMessage, WorkCommand> in -> gone(in.peer(), env);
-            // A worker says that it is here when it has room.
+            // A worker announces itself with Here, so this input is ignored.
             case OverlayInput.LinkUp<WorkMessage, WorkCommand> in -> {}
         }
         if (left == 0 && !finished) {
@@ -226,7 +236,7 @@ public final class JobMachine
                             who.add(hand);
                         }
                     }
-                    // Nobody is tried out with it: its answer may not be known here.
+                    // Do not use this unit to test new workers, because its result may not be available locally.
                     unit.known = true;
                     referee.recall(unit, c.answer(), who);
                     left--;
@@ -258,14 +268,14 @@ public final class JobMachine
         if (hand == null || hand.out || unit.isOver() || unit.involves(hand)) {
             return;
         }
-        // Whether a spot check was drawn for it is not known any more.
+        // It is no longer known whether the unit was selected for a spot check, so require replication.
         unit.needed = rules.copies();
         unit.late.remove(hand);
         Answer answer = before.answer();
         if (answer == null) {
             unit.late.add(hand);
         } else if (unit.votes.size() + 1 < unit.needed) {
-            // Only a digest was kept, so the last of those who agree has to bring the result itself.
+            // Only a digest was persisted, so the last agreeing worker must supply the result itself.
             unit.votes.add(new Unit.Vote(hand, answer));
             hand.answered.add(unit);
             supply.changed(unit);
@@ -294,7 +304,7 @@ public final class JobMachine
         supply.changed(unit);
     }
 
-    // ---- what workers say
+    // ---- messages from workers
 
     private void received(Hand hand, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (message) {
@@ -309,7 +319,7 @@ public final class JobMachine
                     returned(hand, unit(m.unit()), m.why(), env);
                 }
             }
-            // What a submitter says.
+            // Only a submitter sends these messages.
             case WorkMessage.Lease m -> {}
             case WorkMessage.Drop m -> {}
             case WorkMessage.Thanks m -> {}
@@ -339,7 +349,10 @@ public final class JobMachine
         }
     }
 
-    /** Who was silent for too long, or whose submitter was away, keeps what he has. Nobody else chooses a unit. */
+    /**
+     * Returns whether a worker may claim a unit for which it has no lease. This is allowed only if its lease timed out
+     * or the submitter has just restarted; otherwise workers never choose their units.
+     */
     private boolean claim(Hand hand, Unit unit, long nowNs) {
         if (hand.out || unit.isOver() || unit.involves(hand)) {
             return false;
@@ -350,7 +363,7 @@ public final class JobMachine
         if (!recalled || nowNs >= claimsUntilNs || !unit.leases.isEmpty() || !unit.votes.isEmpty()) {
             return false;
         }
-        // Only the worker says that it had this unit, so no spot check was drawn for it.
+        // Only the worker claims that it held this unit, so no spot check was drawn for it; require replication.
         unit.needed = Math.max(unit.needed, rules.copies());
         return true;
     }
@@ -380,7 +393,7 @@ public final class JobMachine
         if (lease != null) {
             end(lease);
             if (why == Why.BUSY) {
-                // No more than it has, until it says that there is room again.
+                // Lease nothing more to the worker until it announces free capacity again.
                 hand.room = Math.min(hand.room, hand.leases.size());
             } else {
                 hand.failures++;
@@ -391,7 +404,7 @@ public final class JobMachine
         if (why == Why.REFUSED) {
             hand.out = true;
             if (hand.own) {
-                // All have the same engine: nobody will run the program.
+                // All workers use the same engine, so none of them will run the program.
                 for (int number = 0; number < units.length; number++) {
                     giveUp(unit(number), env);
                 }
@@ -400,7 +413,10 @@ public final class JobMachine
         env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Thanks(unit.number, hand.credit)));
     }
 
-    /** A unit that costs its workers their processes is tried by the submitter's own computer before it is given up. */
+    /**
+     * Counts a failed attempt at a unit. A unit that repeatedly kills its workers' processes is tried on the local
+     * worker before it is abandoned.
+     */
     private void inVain(Unit unit, Hand hand, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         unit.tries++;
         if (hand.own) {
@@ -485,10 +501,10 @@ public final class JobMachine
                 lease = expiry.first()) {
             end(lease);
             lease.unit.late.add(lease.hand);
-            // Nothing more for it until it says that it is here.
+            // Lease nothing more to the worker until it announces itself again.
             lease.hand.room = 0;
             idle.remove(lease.hand);
-            // The submitter's own computer is silent only when it was asleep, which says nothing about the unit.
+            // The local worker times out only if the machine was suspended, which is not the unit's fault.
             if (!lease.hand.own) {
                 inVain(lease.unit, lease.hand, env);
             }
@@ -512,14 +528,17 @@ public final class JobMachine
         }
     }
 
-    /** A broken computer fails much faster than others compute, and would use up the tries of every unit. */
+    /**
+     * Returns whether a worker is in backoff after repeated failures. A broken machine fails much faster than others
+     * compute, and would otherwise use up the attempts of every unit.
+     */
     private boolean rests(Hand hand, long nowNs) {
         return !hand.own && hand.failures >= 2L * rules.tries() && nowNs < hand.restsUntilNs;
     }
 
     private void lendToIdle(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         if (supply.isWaiting() || env.nowNs() >= lookAgainNs) {
-            // They say twice a minute and more that they are here.
+            // Live workers announce themselves more than twice a minute.
             idle.removeIf(hand -> env.nowNs() - hand.heardNs > rules.silence().toNanos() * 3 / 4);
             List.copyOf(idle).forEach(hand -> lend(hand, env));
             lookAgainNs = Env.NEVER;
@@ -539,7 +558,10 @@ public final class JobMachine
         }
     }
 
-    /** No limit holds for the submitter's own computer, so that a job ends although others keep its units for ever. */
+    /**
+     * Returns the unit with the oldest overdue lease that this worker may replicate, or null. The limits do not apply
+     * to the local worker, so a job completes even if remote workers hold its units forever.
+     */
     private @Nullable Unit longestOut(Hand hand, long nowNs) {
         int looks = 0;
         for (LentUnit lease : lent) {

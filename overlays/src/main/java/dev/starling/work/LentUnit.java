@@ -2,7 +2,7 @@ package dev.starling.work;
 
 import dev.starling.tables.Expiring;
 
-/** A unit that a worker has; over when it is not heard of any more. */
+/** The lease of a unit to a worker. It expires unless the worker continues to report it. */
 final class LentUnit extends Expiring {
     final Unit unit;
     final Hand hand;

@@ -8,15 +8,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Says which answers hold, and what being wrong costs. */
+/** Decides which results are accepted, and penalizes the workers that were wrong. */
 final class Referee {
-    /** Wrong by the word of others, not of the submitter's own computer: who is honest may be outvoted once. */
+    /**
+     * The number of faults at which a worker is excluded. Being outvoted by remote workers counts as one fault, because
+     * it can happen to an honest worker; contradicting the local worker counts as all of them.
+     */
     private static final int FAULTS_MAX = 3;
-    /** Confirmed so often, one is no liar who lies always. */
+    /** The number of confirmed results that shows that a worker does not always cheat. */
     private static final int KNOWN_AFTER = 4;
 
     private final WorkRules rules;
-    /** Whether the submitter's own computer takes disputes now. */
+    /** Whether the local worker can currently arbitrate disputes. */
     private final BooleanSupplier decides;
 
     private final Consumer<? super Unit> changed;
@@ -24,14 +27,18 @@ final class Referee {
     private int caught;
     private boolean reviewed;
 
-    /** @param changed told of each unit whose state has changed */
+    /**
+     * Creates a validator.
+     *
+     * @param changed the callback for each unit whose state has changed
+     */
     Referee(WorkRules rules, BooleanSupplier decides, Consumer<? super Unit> changed) {
         this.rules = rules;
         this.decides = decides;
         this.changed = changed;
     }
 
-    /** Whether somebody was caught: then newcomers are tried out. */
+    /** Returns whether any worker has been caught cheating, in which case new workers are tested with known units. */
     boolean isWary() {
         return caught > 0;
     }
@@ -40,7 +47,7 @@ final class Referee {
         return hand.own || (rules.alone() != WorkRules.Alone.NOBODY && hand.confirmed >= rules.trustedAfter());
     }
 
-    /** How many have to agree on a unit that this worker gets first. */
+    /** Returns the number of agreeing results required for a unit whose first lease goes to this worker. */
     int copies(Hand hand, RandomGenerator random) {
         if (hand.own) {
             return 1;
@@ -52,7 +59,7 @@ final class Referee {
         return random.nextDouble() < checked ? rules.copies() : 1;
     }
 
-    /** Somebody has an answer. */
+    /** Records a worker's result and settles, disputes or reopens units accordingly. */
     void vote(Unit unit, Hand hand, Answer answer, Consumer<WorkEvent> tell) {
         unit.votes.add(new Vote(hand, answer));
         hand.answered.add(unit);
@@ -114,7 +121,7 @@ final class Referee {
         }
     }
 
-    /** What the answer that holds means for those who gave one. */
+    /** Credits or penalizes the workers that reported a result, according to the accepted one. */
     private void judge(Unit unit) {
         boolean confirmed = unit.certain || unit.agreeOn(unit.settled) >= 2;
         for (Vote vote : unit.votes) {
@@ -136,7 +143,7 @@ final class Referee {
         }
     }
 
-    /** All that rests on the word of somebody who was wrong is open again. */
+    /** Reopens all units that depend only on a worker that was wrong, and excludes the worker after too many faults. */
     private void fall(Hand hand, Consumer<WorkEvent> tell) {
         if (!rules.remembers()) {
             return;
@@ -167,8 +174,8 @@ final class Referee {
     }
 
     /**
-     * Where liars were about, two of them may have agreed before anybody was caught, and gone since: what rests only on those who have
-     * hardly been confirmed by others gets one opinion more.
+     * Reviews the results once if any worker was caught. Two cheaters may have agreed before any was caught and have
+     * left since, so each unit that depends only on workers with few confirmations needs one more result.
      */
     void review(@Nullable Unit[] units, Consumer<WorkEvent> tell) {
         if (!isWary() || reviewed) {
@@ -199,7 +206,7 @@ final class Referee {
         }
     }
 
-    /** What was known before a restart. */
+    /** Restores a unit that was settled before a restart. */
     void recall(Unit unit, Answer answer, List<Hand> workers) {
         unit.settled = answer;
         for (Hand hand : workers) {
@@ -210,7 +217,7 @@ final class Referee {
         judge(unit);
     }
 
-    /** The same of somebody who was wrong. */
+    /** Restores the exclusion of a worker that was caught before a restart. */
     void distrust(Hand hand, Consumer<WorkEvent> tell) {
         hand.faults = FAULTS_MAX;
         fall(hand, tell);

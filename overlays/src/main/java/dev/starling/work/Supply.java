@@ -7,16 +7,19 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Which unit a worker gets. The submitter draws, so that nobody chooses what he computes, or with whom. */
+/**
+ * Selects the unit to lease to a worker. The submitter draws at random, so a worker can choose neither its units nor
+ * the workers that replicate them.
+ */
 final class Supply {
-    /** So many are looked at for one that a worker may have. */
+    /** The maximum number of open units examined to find one that the worker may have. */
     private static final int LOOKS = 32;
 
     private final IntFunction<Unit> units;
     private final UnitBag fresh;
     private final UnitBag open;
     private final ArrayDeque<Unit> disputed = new ArrayDeque<>();
-    /** Those whose answer is certain: newcomers are tried out with them. */
+    /** The units whose result is certain. They are used to test new workers. */
     private final List<Unit> known = new ArrayList<>();
 
     Supply(int count, IntFunction<Unit> units) {
@@ -29,12 +32,12 @@ final class Supply {
         return disputed.size();
     }
 
-    /** Whether there is anything that somebody may have. */
+    /** Returns whether any unit is available for a lease. */
     boolean isWaiting() {
         return fresh.size() > 0 || open.size() > 0 || !disputed.isEmpty();
     }
 
-    /** A unit is no longer as it was. */
+    /** Updates the queues after the state of a unit has changed. */
     void changed(Unit unit) {
         fresh.remove(unit.number);
         if (unit.open() > 0) {
@@ -51,7 +54,7 @@ final class Supply {
         }
     }
 
-    /** Null when there is nothing that this worker may have. */
+    /** Returns a unit for the worker, or null if there is no unit that it may have. */
     @Nullable
     Unit draw(Hand hand, boolean wary, RandomGenerator random) {
         if (hand.own) {
@@ -81,7 +84,10 @@ final class Supply {
         return fresh.size() == 0 ? null : units.apply(fresh.at(random.nextInt(fresh.size())));
     }
 
-    /** Second copies come before new units, or half of all would be computed twice in the end. */
+    /**
+     * Returns a unit that needs another replica, or null. Replicas take priority over new units; otherwise half of all
+     * units would be left for recomputation at the end.
+     */
     private @Nullable Unit fromOpen(Hand hand, RandomGenerator random) {
         int size = open.size();
         if (size == 0) {

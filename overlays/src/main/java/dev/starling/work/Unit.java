@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A unit that somebody has, or had. */
+/** The submitter's state of a work unit that is or was leased. */
 final class Unit {
-    /** What one worker says. */
+    /** The result that one worker has reported. */
     static final class Vote {
         final Hand hand;
         final Answer answer;
-        /** Whether the worker has heard what came of it. */
+        /** Whether this result has been counted for or against the worker. */
         boolean judged;
 
         boolean credited;
@@ -25,25 +25,25 @@ final class Unit {
     final int number;
     final List<Vote> votes = new ArrayList<>(2);
     final List<LentUnit> leases = new ArrayList<>(2);
-    /** Who had it and was not heard of in time; the answer counts when it comes after all. */
+    /** The workers whose lease timed out. Their results still count if they arrive later. */
     final List<Hand> late = new ArrayList<>(0);
 
-    /** Answers that have to agree; decided when the first one gets it. */
+    /** The number of agreeing results required, which is chosen at the first lease. */
     int needed;
-    /** Leases that came to nothing. */
+    /** The number of leases that ended without a result. */
     int tries;
 
     @Nullable
     Answer settled;
 
     boolean givenUp;
-    /** The submitter's own computer has said so. */
+    /** Whether the local worker computed the result. */
     boolean certain;
-    /** Newcomers may be tried out with it. */
+    /** Whether the unit has already been considered as a test unit for new workers. */
     boolean known;
-    /** Left to the submitter's own computer. */
+    /** Whether the unit is reserved for the local worker. */
     boolean disputed;
-    /** That one has no answer either. */
+    /** Whether the local worker has also failed to compute the unit. */
     boolean ownFailed;
 
     Unit(int number) {
@@ -72,7 +72,7 @@ final class Unit {
         return count;
     }
 
-    /** How many agree on the strongest of the other answers. */
+    /** Returns the number of votes for the most common other result. */
     int against(Answer answer) {
         int most = 0;
         for (Vote vote : votes) {
@@ -81,7 +81,7 @@ final class Unit {
         return most;
     }
 
-    /** How many more may have it than do now. */
+    /** Returns the number of further leases that the unit needs, which is negative if it has surplus leases. */
     int open() {
         if (isOver() || disputed) {
             return 0;
@@ -91,7 +91,9 @@ final class Unit {
         return wanted - leases.size();
     }
 
-    /** Whether this worker, or one who may be the same person, has a part in it. */
+    /**
+     * Returns whether the worker, or another one at the same location, holds a lease on the unit or has voted on it.
+     */
     boolean involves(Hand hand) {
         for (Vote vote : votes) {
             if (vote.hand == hand || vote.hand.place == hand.place) {

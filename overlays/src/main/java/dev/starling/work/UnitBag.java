@@ -2,13 +2,17 @@ package dev.starling.work;
 
 import java.util.Arrays;
 
-/** Numbers of units, each at most once, of which any can be taken out at once. */
+/** A set of unit numbers with constant-time insertion, removal and access by index. */
 final class UnitBag {
     private final int[] units;
     private final int[] places;
     private int size;
 
-    /** @param full whether all are in it */
+    /**
+     * Creates a set for units 0 to {@code count} − 1.
+     *
+     * @param full whether the set initially contains all of them
+     */
     UnitBag(int count, boolean full) {
         units = new int[count];
         places = new int[count];

@@ -3,12 +3,12 @@ package dev.starling.work;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a submitter or a worker is told. */
+/** A command from the application to a submitter or a worker. */
 public sealed interface WorkCommand {
     /**
-     * To a submitter: a unit was settled before a restart.
+     * For a submitter: restores a unit that was settled before a restart.
      *
-     * @param workers whose answers agreed
+     * @param workers the workers whose results agreed
      */
     record Recall(int unit, Answer answer, List<Integer> workers) implements WorkCommand {
         public Recall {
@@ -17,24 +17,24 @@ public sealed interface WorkCommand {
     }
 
     /**
-     * To a submitter: a worker had this unit before a restart, and it was not settled.
+     * For a submitter: restores a unit that a worker held before a restart and that was not settled.
      *
-     * @param answer which waited for a second opinion; null when none had come
+     * @param answer the worker's result that awaited confirmation, or null if it had not arrived
      */
     record Unsettled(int unit, int worker, @Nullable Answer answer) implements WorkCommand {}
 
-    /** To a submitter: this worker was caught before a restart. */
+    /** For a submitter: restores the exclusion of a worker that was caught cheating before a restart. */
     record Distrust(int worker) implements WorkCommand {}
 
-    /** To a worker: so many units may be computed at once; 0 gives all back. */
+    /** For a worker: sets the number of units that may run concurrently. A count of 0 returns all unfinished units. */
     record Cores(int count) implements WorkCommand {}
 
-    /** To a worker: a unit that it was to begin has an answer. */
+    /** For a worker: reports the result of a unit that was started by {@link WorkEvent.Begin}. */
     record Computed(int submitter, int unit, Answer answer) implements WorkCommand {}
 
-    /** To a worker: a unit that it was to begin has come to nothing. */
+    /** For a worker: reports that a unit ended without a result. */
     record Failed(int submitter, int unit, WorkMessage.Why why) implements WorkCommand {}
 
-    /** To a worker: this submitter needs nothing any more. */
+    /** For a worker: reports that the submitter needs no more work. */
     record Over(int submitter) implements WorkCommand {}
 }

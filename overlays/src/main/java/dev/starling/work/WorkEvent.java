@@ -2,12 +2,13 @@ package dev.starling.work;
 
 import java.util.List;
 
-/** What a submitter or a worker tells. */
+/** An event that a submitter or a worker reports. */
 public sealed interface WorkEvent {
     /**
-     * Submitter: a unit has an answer, which is the one that has just arrived. It may come again with another one, after {@link Reopened}.
+     * From a submitter: the result that has just arrived is accepted for the unit. After {@link Reopened}, the event
+     * may be repeated with another result.
      *
-     * @param workers who agree on it
+     * @param workers the workers that agree on the result
      */
     record Settled(int unit, Answer answer, List<Integer> workers) implements WorkEvent {
         public Settled {
@@ -15,27 +16,30 @@ public sealed interface WorkEvent {
         }
     }
 
-    /** Submitter: the answer rested on somebody who was wrong elsewhere, or somebody else says otherwise. */
+    /**
+     * From a submitter: an accepted result is withdrawn, because it depended on a worker that was wrong elsewhere or
+     * because another worker contradicts it.
+     */
     record Reopened(int unit) implements WorkEvent {}
 
-    /** Submitter: nobody has a result for this unit, and no more is tried. */
+    /** From a submitter: no worker produced a result for the unit, and it is abandoned. */
     record GivenUp(int unit) implements WorkEvent {}
 
-    /** Submitter: two workers differ. */
+    /** From a submitter: two workers have reported different results. */
     record Disputed(int unit) implements WorkEvent {}
 
-    /** Submitter: this worker was wrong and gets nothing more. */
+    /** From a submitter: the worker was caught with a wrong result and gets no more units. */
     record Caught(int worker) implements WorkEvent {}
 
-    /** Submitter: every unit is settled or given up. */
+    /** From a submitter: every unit is settled or abandoned. */
     record Finished() implements WorkEvent {}
 
-    /** Worker: begin this unit. */
+    /** From a worker: the application should start to compute the unit. */
     record Begin(int submitter, int unit) implements WorkEvent {}
 
-    /** Worker: nobody needs this unit any more, whether it waits, runs or has an answer. */
+    /** From a worker: the unit is no longer needed, whether it is waiting, running or complete. */
     record Stop(int submitter, int unit) implements WorkEvent {}
 
-    /** Worker: a submitter has taken a result. */
+    /** From a worker: a submitter has acknowledged a result. */
     record Credited(int submitter, int unit, long credit) implements WorkEvent {}
 }

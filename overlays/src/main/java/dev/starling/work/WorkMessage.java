@@ -2,13 +2,15 @@ package dev.starling.work;
 
 import java.util.List;
 
-/** What workers and submitters say to each other; see the package. Units have numbers from 0 on. */
+/**
+ * A message between a worker and a submitter; the package documentation shows the exchange. Units are numbered from 0.
+ */
 public sealed interface WorkMessage {
     /**
-     * From a worker: what it has room for, and what it does. A lease that is not in there for a minute is over.
+     * A worker's heartbeat with its capacity and its units. A lease expires if it is not listed for a minute.
      *
-     * @param room how many units it would hold in all; 0 for none now
-     * @param held those it holds, begun or not
+     * @param room the total number of units that the worker is willing to hold, or 0 if it currently accepts none
+     * @param held the unfinished units that it holds, whether started or not
      */
     record Here(int room, List<Integer> held) implements WorkMessage {
         public Here {
@@ -16,32 +18,32 @@ public sealed interface WorkMessage {
         }
     }
 
-    /** From a worker: a unit is done. */
+    /** A worker's result for a unit. */
     record Result(int unit, Answer answer) implements WorkMessage {}
 
-    /** From a worker: a unit is given back. */
+    /** A worker returns a unit without a result. */
     record Return(int unit, Why why) implements WorkMessage {}
 
-    /** From a submitter: this unit is to be computed. */
+    /** A submitter leases a unit to the worker. */
     record Lease(int unit) implements WorkMessage {}
 
-    /** From a submitter: this unit is needed no longer. */
+    /** A submitter revokes a unit that it no longer needs. */
     record Drop(int unit) implements WorkMessage {}
 
     /**
-     * From a submitter: a result has arrived.
+     * A submitter's acknowledgement of a result or a returned unit.
      *
-     * @param credit the steps of all results of this worker that were accepted
+     * @param credit the total number of steps of the worker's accepted results
      */
     record Thanks(int unit, long credit) implements WorkMessage {}
 
-    /** Why a unit is given back. */
+    /** The reason why a worker returns a unit. */
     enum Why {
-        /** The computer is needed by its owner; says nothing about the unit. */
+        /** The machine is needed by its owner. The unit is not at fault. */
         BUSY,
-        /** Its process was killed, had too little memory, or took too long. */
+        /** The unit's process was killed, ran out of memory or timed out. */
         NO_RESULT,
-        /** This worker does not run the program. */
+        /** The worker refuses to run the program. */
         REFUSED
     }
 }

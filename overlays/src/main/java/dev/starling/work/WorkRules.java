@@ -3,31 +3,35 @@ package dev.starling.work;
 import java.time.Duration;
 
 /**
- * How a job is checked.
+ * The validation policy of a job.
  *
- * @param copies results that have to agree where whoever computes is not trusted
- * @param alone who computes alone
- * @param spotChecks of the units of those who are trusted, the share that is given to a second one without telling
- * @param trustedAfter results that others confirmed, until one is trusted
- * @param remembers whether being wrong costs all that rests on one's word; without it each unit is judged by itself, as in BOINC
- * @param tries leases that may come to nothing before a unit is given up
- * @param silence after which a lease is over
+ * @param copies the number of results that must agree if the worker is not trusted
+ * @param alone the workers whose results are accepted without replication
+ * @param spotChecks the fraction of a trusted worker's units that is secretly replicated
+ * @param trustedAfter the number of confirmed results after which a worker is trusted
+ * @param remembers whether a wrong result reopens all units that depend only on that worker; otherwise each unit is
+ *     validated independently, as in BOINC
+ * @param tries the number of leases that may end without a result before a unit is abandoned
+ * @param silence the time without a heartbeat after which a lease expires
  */
 public record WorkRules(
         int copies, Alone alone, double spotChecks, int trustedAfter, boolean remembers, int tries, Duration silence) {
-    /** Whose results are taken without a second one. */
+    /** The policy for accepting a result without replication. */
     public enum Alone {
-        /** Nobody's. */
+        /** Every result is replicated. */
         NOBODY,
-        /** Those of whoever is trusted, but for the spot checks. */
+        /** The results of trusted workers are accepted, except for spot checks. */
         TRUSTED,
-        /** BOINC's adaptive replication: after n confirmed in a row, with a chance of 1 − 1/n. */
+        /**
+         * BOINC's adaptive replication: after n consecutive confirmed results, a result is accepted with probability 1
+         * − 1/n.
+         */
         STREAK
     }
 
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
-    /** Two that agree, or one who is trusted. */
+    /** The default policy, which requires two agreeing results or one from a trusted worker. */
     public static final WorkRules DEFAULT = new WorkRules(2, Alone.TRUSTED, 0.1, 10, true, 8, SILENCE);
 
     public WorkRules {
@@ -38,12 +42,12 @@ public record WorkRules(
                 || tries < 1
                 || !silence.isPositive()) {
             throw new IllegalArgumentException(
-                    "a job takes 1 to 9 copies, a share of spot checks, and numbers from 1 on, not " + copies + ", "
-                            + spotChecks + ", " + trustedAfter + ", " + tries + ", " + silence);
+                    "copies must be from 1 to 9, spotChecks from 0 to 1, and the other values positive, not " + copies
+                            + ", " + spotChecks + ", " + trustedAfter + ", " + tries + ", " + silence);
         }
     }
 
-    /** So many results have to agree, whoever gives them; 1 believes everybody. */
+    /** Returns a policy that always requires the given number of agreeing results. With 1, every result is accepted. */
     public static WorkRules always(int copies) {
         return new WorkRules(copies, Alone.NOBODY, 0, 10, true, 8, SILENCE);
     }

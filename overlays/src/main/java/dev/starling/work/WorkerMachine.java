@@ -13,25 +13,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who computes for others, several of them by turns: see the package. What it has computed it keeps until the submitter has it,
- * also when that one is away for a while.
+ * The state machine of a worker, which computes for several submitters in turn. It retains each result until the
+ * submitter acknowledges it, even if the submitter is temporarily disconnected. The package documentation describes the
+ * protocol.
  */
 public final class WorkerMachine
         implements Machine<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> {
     private static final long EVERY_NS = Duration.ofSeconds(20).toNanos();
-    /** A submitter that has not come back by then has no use for answers any more. */
+    /** The time for which results are retained for a disconnected submitter. */
     private static final long KEPT_NS = Duration.ofDays(7).toNanos();
-    /** Work for so long is fetched ahead, so that cores do not wait for the network. */
+    /** The amount of work, in computing time, that is prefetched so that cores do not wait for the network. */
     private static final long AHEAD_NS = Duration.ofSeconds(2).toNanos();
 
-    /** So much more than others one may have had before they get the core: another program has to be made ready first. */
+    /**
+     * The lead in computing time that a submitter may gain before another gets the core. Switching is costly, because
+     * another program must be prepared.
+     */
     private static final long TURN_NS = Duration.ofMinutes(1).toNanos();
 
     private static final int AHEAD_MAX = 256;
     private static final int HELD_MAX = 4096;
     private static final int SUBMITTERS_MAX = 64;
 
-    /** A unit that is held: it waits, runs, or has an answer. */
+    /** A unit that is waiting, running or complete. */
     private static final class Held {
         boolean running;
 
@@ -41,13 +45,13 @@ public final class WorkerMachine
         long sinceNs;
     }
 
-    /** A submitter, and what we hold of it. */
+    /** A submitter and the units that this worker holds for it. */
     private static final class Employer {
         final int number;
         final Map<Integer, Held> units = new LinkedHashMap<>();
         boolean linked;
         long lostNs;
-        /** What has run for it, to take turns. */
+        /** The computing time spent on this submitter, for fair scheduling. */
         long runNs;
 
         Employer(int number) {
@@ -56,7 +60,7 @@ public final class WorkerMachine
     }
 
     private final Map<Integer, Employer> employers = new TreeMap<>();
-    /** Whose program has just run. */
+    /** The submitter whose program ran last. */
     private @Nullable Employer last;
 
     private int cores;
@@ -64,7 +68,7 @@ public final class WorkerMachine
     private long meanNs;
     private long nextNs = Env.NEVER;
 
-    /** Without cores, until it is told how many. */
+    /** Creates a worker that has no cores until it receives {@link WorkCommand.Cores}. */
     public WorkerMachine() {}
 
     @Override
@@ -107,7 +111,8 @@ public final class WorkerMachine
                 return;
             }
             employer = new Employer(peer);
-            // Its turn comes now, but not for as long as others have had theirs.
+            // Start at the lowest computing time, so that the new submitter is served next but cannot catch up on the
+            // past.
             employer.runNs = employers.values().stream()
                     .mapToLong(other -> other.runNs)
                     .min()
@@ -115,13 +120,16 @@ public final class WorkerMachine
             employers.put(peer, employer);
         }
         employer.linked = true;
-        // The other submitters still wait for their report.
+        // The reports to the other submitters remain due at the scheduled time.
         long dueNs = nextNs;
         report(employer, env);
         nextNs = Math.min(nextNs, dueNs);
     }
 
-    /** What has not begun is given to others soon; what runs or is done is worth keeping. */
+    /**
+     * Handles the loss of a submitter's link. Units that have not started are dropped, because the submitter soon
+     * reassigns them; running and completed units are retained.
+     */
     private void lost(int peer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         Employer employer = employers.get(peer);
         if (employer != null && employer.linked) {
@@ -162,7 +170,7 @@ public final class WorkerMachine
                     env.out(new OverlayOutput.Notify<>(new WorkEvent.Credited(employer.number, m.unit(), m.credit())));
                 }
             }
-            // What a worker says.
+            // Only a worker sends these messages.
             case WorkMessage.Here m -> {}
             case WorkMessage.Result m -> {}
             case WorkMessage.Return m -> {}
@@ -191,7 +199,7 @@ public final class WorkerMachine
                         employers.values().forEach(other -> report(other, env));
                     }
                 } else if (held == null) {
-                    // It was taken back a moment ago.
+                    // The unit has just been revoked.
                     env.out(new OverlayOutput.Notify<>(new WorkEvent.Stop(c.submitter(), c.unit())));
                 }
             }
@@ -217,7 +225,7 @@ public final class WorkerMachine
         }
     }
 
-    /** Whoever has its input or its answer needs them no longer. */
+    /** Drops a unit and notifies the application, which can release its input or result. */
     private void forget(Employer employer, int unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         Held held = employer.units.remove(unit);
         if (held != null) {
@@ -251,12 +259,15 @@ public final class WorkerMachine
         }
     }
 
-    /** So many beside those that run: a power of two, as not every change is worth a message. */
+    /**
+     * Returns the number of units to prefetch. It is rounded down to a power of two, so that small changes cause no
+     * messages.
+     */
     private int ahead() {
         return meanNs == 0 ? 1 : Integer.highestOneBit(Math.clamp(cores * AHEAD_NS / meanNs, 1, AHEAD_MAX));
     }
 
-    /** Says what is held, and once more what is not known to have arrived. */
+    /** Sends a heartbeat with the held units, and resends the unacknowledged results. */
     private void report(Employer employer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         nextNs = env.nowNs() + EVERY_NS;
         if (!employer.linked) {
@@ -280,7 +291,10 @@ public final class WorkerMachine
         }
     }
 
-    /** Whoever had the least time gets the next core, but not for each unit another one. */
+    /**
+     * Starts units on the free cores. The submitter with the least computing time is served first, unless the last one
+     * is still within its turn.
+     */
     private void begin(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         while (running < cores) {
             Employer least = null;

@@ -1,10 +1,13 @@
 package dev.starling.work;
 
-/** What the world knows of workers. */
+/** The information about workers that the application supplies to a submitter. */
 public interface Workers {
-    /** Whether this is the submitter's own computer, whose results need no second one. */
+    /** Returns whether the worker runs on the submitter's own machine, so that its results need no confirmation. */
     boolean isOwn(int worker);
 
-    /** Where a worker is: two at the same place may be one person, and do not confirm each other. */
+    /**
+     * Returns an identifier of the worker's location. Two workers at the same location may have the same operator and
+     * do not confirm each other.
+     */
     long place(int worker);
 }

@@ -1,16 +1,18 @@
 /**
- * One computes what many ask for, no more: units of a job, lent out to whoever has time, checked against each other.
+ * Volunteer computing: a submitter leases the work units of a job to idle workers and validates their results against
+ * each other.
  *
  * <pre>
- * worker ──► submitter   Here (so many units it would hold, and which it holds)   each 20 s, and when that changes
- * worker ◄── submitter   Lease (unit) … Drop (nobody needs it any more)
- * worker ──► submitter   Result (unit, answer) | Return (unit, why)               said again until it is answered
+ * worker ──► submitter   Here (its capacity and the units it holds)     every 20 s, and when the capacity changes
+ * worker ◄── submitter   Lease (unit) … Drop (the unit is no longer needed)
+ * worker ──► submitter   Result (unit, answer) | Return (unit, reason)  a result is resent until it is acknowledged
  * worker ◄── submitter   Thanks (unit, credit so far)
  * </pre>
  *
- * <p>Each submitter is the referee of its own job and believes only what it has seen. Newcomers' results count when another agrees;
- * whoever was confirmed ten times computes alone, but for one unit in ten that is given to a second one without telling. Where two
- * differ the submitter computes the unit itself, and whoever was wrong loses all that rests on his word alone.
+ * <p>Each submitter validates its own job and relies only on its own observations. A new worker's result counts once
+ * another worker agrees with it. After ten confirmed results a worker is trusted and computes alone, except that one
+ * unit in ten is secretly replicated as a spot check. If two results differ, the submitter computes the unit itself.
+ * All units that depend only on the worker that was wrong are then recomputed.
  */
 @NullMarked
 package dev.starling.work;

@@ -100,7 +100,7 @@ class RouteTableTest {
         assertThatThrownBy(() -> taken(List.of(new RoutePatch(GUID, 1, 0, 1, 1, 0, 4, Bytes.EMPTY))))
                 .hasMessageContaining("before any reset");
         assertThatThrownBy(() -> taken(List.of(new RouteReset(GUID, 1, 0, 1 << 22, 7))))
-                .hasMessageContaining("more than");
+                .hasMessageContaining("exceeds the limit");
     }
 
     @Seeds(30)

@@ -111,7 +111,7 @@ class NapsterCodecTest {
         assertThatThrownBy(() -> NapsterCodec.encode(new NapsterMessage.Unshare("a\"b")))
                 .hasMessageContaining("quote");
         assertThatThrownBy(() -> NapsterCodec.encode(new NapsterMessage.Download("a b", "c")))
-                .hasMessageContaining("blanks");
+                .hasMessageContaining("spaces");
         assertThatThrownBy(() -> NapsterCodec.encode(new NapsterMessage.Refused("x".repeat(2049))))
                 .hasMessageContaining("2049");
     }

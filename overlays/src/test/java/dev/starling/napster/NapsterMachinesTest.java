@@ -197,11 +197,14 @@ class NapsterMachinesTest {
         Alone<NapsterMessage, NapsterCommand, NapsterEvent> client = new Alone<>(new NapsterClient(0));
         client.command(new NapsterCommand.Find("song"));
         assertThat(client.tick())
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "no answer within 30 s")));
+                .containsExactly(
+                        new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "no response within 30 s")));
         client.command(new NapsterCommand.Find("song"));
         assertThat(client.on(new OverlayInput.LinkDown<>(0)))
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "the server is gone")));
+                .containsExactly(new OverlayOutput.Notify<>(
+                        new NapsterEvent.Failed("song", "the connection to the server is lost")));
         assertThat(client.command(new NapsterCommand.Find("song")))
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "the server is gone")));
+                .containsExactly(new OverlayOutput.Notify<>(
+                        new NapsterEvent.Failed("song", "the connection to the server is lost")));
     }
 }

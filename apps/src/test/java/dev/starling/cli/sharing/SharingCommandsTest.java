@@ -122,7 +122,7 @@ class SharingCommandsTest {
                 .reads("search elise\nsearch " + "x".repeat(3_000) + "\nsearch \"elise\" new\nget 1\nget 2\n")
                 .call("napster", "--server", at, "--output", folder.toString());
         assertThat(typed.exitCode()).as(typed.err()).isEqualTo(1);
-        assertThat(typed.err()).contains("cannot search for that: a message has up to 2048 bytes");
+        assertThat(typed.err()).contains("cannot search for that: the payload of a message must be at most 2048 bytes");
         assertThat(typed.out().lines().filter(line -> line.endsWith("anna")))
                 .containsExactly(
                         "1  Für Elise.ogg  11 B  anna",

@@ -88,8 +88,8 @@ class SimulateOverlaysTest {
             --protocol swim --view 3 | --view is no option of swim
             --protocol cyclon --replace on | --replace is no option of cyclon
             --protocol hyparview --suspicion on | --suspicion is no option of hyparview
-            --protocol cyclon --view 5 --shuffle 6 | exchanges from 1 entry to all
-            --protocol hyparview --view 1 | HyParView takes 2 links
+            --protocol cyclon --view 5 --shuffle 6 | shuffle length must be from 1 to the view size
+            --protocol hyparview --view 1 | HyParView needs an active view of at least 2
             --protocol hyparview --refresh -1 | --refresh is from 1
             --protocol swim --peers 30000 | up to 20000 peers
             --protocol swim --slow-rounds 3 | says nothing without --slow

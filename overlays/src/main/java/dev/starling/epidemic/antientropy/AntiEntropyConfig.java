@@ -3,59 +3,60 @@ package dev.starling.epidemic.antientropy;
 import java.time.Duration;
 
 /**
- * How peers compare.
+ * The parameters of anti-entropy.
  *
- * @param mode who gets what from a comparison
- * @param partners to compare with in a round
- * @param roundsOffered after so many rounds an item is forgotten; {@link #FOREVER}
- * @param copiesMax items in answer to one message
- * @param periodNs between the beginnings of rounds
- * @param itemsMax items that are kept; the oldest makes room
- * @param seenMax ids that are remembered, so that what was forgotten does not come anew
+ * @param mode the direction in which items are transferred
+ * @param partners the number of partners per round
+ * @param roundsOffered the number of rounds after which an item is discarded, or {@link #FOREVER}
+ * @param copiesMax the maximum number of items sent in response to one message
+ * @param periodNs the interval between the starts of rounds
+ * @param itemsMax the maximum number of stored items; the oldest is evicted first
+ * @param seenMax the number of ids remembered, so that a discarded item is not delivered again
  */
 public record AntiEntropyConfig(
         Mode mode, int partners, int roundsOffered, int copiesMax, long periodNs, int itemsMax, int seenMax) {
-    /** An item is kept until there is no room. */
+    /** The value of {@code roundsOffered} that retains an item until it is evicted. */
     public static final int FOREVER = Integer.MAX_VALUE;
 
-    /** Push and pull with one partner a second, for ever. */
+    /** Push–pull with one partner per second and no limit on rounds. */
     public static final AntiEntropyConfig DEFAULT = new AntiEntropyConfig(
             Mode.PUSH_PULL, 1, FOREVER, 64, Duration.ofSeconds(1).toNanos(), 1024, 8192);
 
-    /** Who gets what. */
+    /** The direction in which items are transferred. */
     public enum Mode {
-        /** The partner gets what it lacks. */
+        /** The partner receives the items that it lacks. */
         PUSH,
-        /** Whoever asks gets what it lacks. */
+        /** The initiator receives the items that it lacks. */
         PULL,
-        /** Both. */
+        /** Both peers receive the items that they lack. */
         PUSH_PULL
     }
 
     public AntiEntropyConfig {
         if (partners < 1 || roundsOffered < 1 || copiesMax < 1 || periodNs < 1 || itemsMax < 1 || seenMax < itemsMax) {
-            throw new IllegalArgumentException("all start at 1, and what is kept is remembered: partners " + partners
-                    + ", roundsOffered " + roundsOffered + ", copiesMax " + copiesMax + ", periodNs " + periodNs
-                    + ", itemsMax " + itemsMax + ", seenMax " + seenMax);
+            throw new IllegalArgumentException(
+                    "all values must be at least 1, and seenMax at least itemsMax: partners " + partners
+                            + ", roundsOffered " + roundsOffered + ", copiesMax " + copiesMax + ", periodNs " + periodNs
+                            + ", itemsMax " + itemsMax + ", seenMax " + seenMax);
         }
     }
 
-    /** The same with another mode. */
+    /** Returns a copy with the given mode. */
     public AntiEntropyConfig mode(Mode other) {
         return new AntiEntropyConfig(other, partners, roundsOffered, copiesMax, periodNs, itemsMax, seenMax);
     }
 
-    /** The same with another number of rounds. */
+    /** Returns a copy that offers items for the given number of rounds. */
     public AntiEntropyConfig roundsOffered(int rounds) {
         return new AntiEntropyConfig(mode, partners, rounds, copiesMax, periodNs, itemsMax, seenMax);
     }
 
-    /** The same with another number of partners. */
+    /** Returns a copy with the given number of partners per round. */
     public AntiEntropyConfig partners(int others) {
         return new AntiEntropyConfig(mode, others, roundsOffered, copiesMax, periodNs, itemsMax, seenMax);
     }
 
-    /** The same with another period. */
+    /** Returns a copy with the given round interval. */
     public AntiEntropyConfig period(Duration period) {
         return new AntiEntropyConfig(mode, partners, roundsOffered, copiesMax, period.toNanos(), itemsMax, seenMax);
     }

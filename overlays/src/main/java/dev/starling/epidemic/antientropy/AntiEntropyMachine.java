@@ -19,15 +19,17 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
 
-/** A peer that compares what it has with others: see the package. */
+/**
+ * The state machine of a peer that runs anti-entropy or bimodal multicast. The package documentation describes both.
+ */
 public final class AntiEntropyMachine
         implements Machine<
                 OverlayInput<AntiEntropyMessage, Publish>, OverlayOutput<AntiEntropyMessage, EpidemicEvent>> {
     private static final int FRESH = -1;
 
-    /** An item that is kept. */
+    /** A stored item. */
     private static final class Held {
-        /** As it goes on. */
+        /** The message with which the item is forwarded. */
         final Copy copy;
 
         int offered = FRESH;
@@ -39,11 +41,11 @@ public final class AntiEntropyMachine
 
     private final AntiEntropyConfig config;
     private final View view;
-    /** How many peers a new item goes to at once, from number 0 on; 0: to none. */
+    /** The size of the group, numbered from 0, to which a published item is multicast; 0 disables the multicast. */
     private final int multicast;
 
     private final int self;
-    /** The oldest first. */
+    /** The stored items, oldest first. */
     private final ArrayDeque<Held> kept = new ArrayDeque<>(1);
 
     private final SeenIds seen;
@@ -60,16 +62,17 @@ public final class AntiEntropyMachine
     }
 
     /**
-     * Anti-entropy alone.
+     * Creates a peer that runs only anti-entropy.
      *
-     * @param firstRoundNs when its first round begins; peers of a real network choose it at random
+     * @param firstRoundNs the start time of the first round; in a real network each peer chooses it at random
      */
     public static AntiEntropyMachine alone(AntiEntropyConfig config, View view, long firstRoundNs) {
         return new AntiEntropyMachine(config, view, View.NOBODY, 0, firstRoundNs);
     }
 
     /**
-     * Bimodal multicast: what is published here goes once to all peers from 0 to {@code group} − 1.
+     * Creates a peer that runs bimodal multicast: it sends each item that it publishes once to all peers from 0 to
+     * {@code group} − 1.
      *
      * @param firstRoundNs as in {@link #alone}
      */
@@ -77,7 +80,7 @@ public final class AntiEntropyMachine
         return new AntiEntropyMachine(config, View.full(self, group), self, group, firstRoundNs);
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
@@ -100,7 +103,7 @@ public final class AntiEntropyMachine
                     round(env);
                 }
             }
-            // Whom to compare with is the view's business.
+            // Partners come from the view, so link changes are ignored.
             case OverlayInput.LinkUp<AntiEntropyMessage, Publish> in -> {}
             case OverlayInput.LinkDown<AntiEntropyMessage, Publish> in -> {}
         }
@@ -117,7 +120,7 @@ public final class AntiEntropyMachine
         }
     }
 
-    /** Whether it was new. */
+    /** Stores and delivers an item unless it was seen before, and returns whether it was new. */
     private boolean learn(Item item, int hops, Env<? super OverlayOutput<AntiEntropyMessage, EpidemicEvent>> env) {
         if (!seen.add(item.id())) {
             return false;
@@ -207,7 +210,10 @@ public final class AntiEntropyMachine
         }
     }
 
-    /** Copies of what is kept and is among these ids, or is not; the newest first, which most lack. */
+    /**
+     * Sends the stored items whose ids are in {@code ids} or, if {@code among} is false, those whose ids are not. The
+     * newest go first, because most peers lack them.
+     */
     private void send(
             int to, long[] ids, boolean among, Env<? super OverlayOutput<AntiEntropyMessage, EpidemicEvent>> env) {
         int left = config.copiesMax();

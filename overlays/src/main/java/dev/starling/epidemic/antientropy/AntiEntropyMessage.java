@@ -2,23 +2,26 @@ package dev.starling.epidemic.antientropy;
 
 import dev.starling.epidemic.Item;
 
-/** What peers say to find and resolve differences. Arrays are owned by their message; nobody writes to them. */
+/**
+ * A message that finds or resolves differences between two peers. A message owns its arrays, and they must not be
+ * modified.
+ */
 public sealed interface AntiEntropyMessage {
     /**
-     * What the sender has.
+     * The ids of the sender's items.
      *
-     * @param push whether the receiver is to say what of it it wants
-     * @param pull whether it is to send what is not among it
+     * @param push whether the receiver should request the listed items that it lacks
+     * @param pull whether the receiver should send its items that are not listed
      */
     record Digest(long[] ids, boolean push, boolean pull) implements AntiEntropyMessage {}
 
-    /** What the sender wants of what it was offered. */
+    /** A request for some of the items that a digest offered. */
     record Want(long[] ids) implements AntiEntropyMessage {}
 
     /**
-     * An item.
+     * A copy of an item.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the item has crossed on arrival
      */
     record Copy(Item item, int hops) implements AntiEntropyMessage {}
 }

@@ -4,28 +4,28 @@ import dev.starling.epidemic.flood.FloodConfig;
 import java.time.Duration;
 
 /**
- * How stems are.
+ * The parameters of Dandelion.
  *
- * @param fluff the probability that a peer ends a stem: 0.1
- * @param epoch how long a peer keeps the neighbours it drew for stems: 10 min
- * @param failSafe after how long a peer of the stem floods what it has not seen flooded
- * @param stemsMax stems that a peer waits for
- * @param flood how it is flooded
+ * @param fluff the probability that a peer ends a stem; 0.1 by default
+ * @param epoch how long a peer uses the same stem relays; 10 min by default
+ * @param failSafe the time after which a stem peer floods an item whose flood it has not seen
+ * @param stemsMax the maximum number of items for whose flood a peer waits
+ * @param flood the parameters of the fluff phase
  */
 public record DandelionConfig(double fluff, Duration epoch, Duration failSafe, int stemsMax, FloodConfig flood) {
-    /** Stems of ten links on the average. */
+    /** The defaults, which give stems of ten links on average. */
     public static final DandelionConfig DEFAULT =
             new DandelionConfig(0.1, Duration.ofMinutes(10), Duration.ofSeconds(30), 1024, FloodConfig.DEFAULT);
 
     public DandelionConfig {
         if (!(fluff > 0 && fluff <= 1) || !epoch.isPositive() || !failSafe.isPositive() || stemsMax < 1) {
             throw new IllegalArgumentException(
-                    "stems end with a probability above 0, and times and limits are positive," + " not " + fluff + ", "
-                            + epoch + ", " + failSafe + ", " + stemsMax);
+                    "fluff must be above 0 and at most 1, and the other values must be positive: fluff " + fluff
+                            + ", epoch " + epoch + ", failSafe " + failSafe + ", stemsMax " + stemsMax);
         }
     }
 
-    /** The same with another probability and flood. */
+    /** Returns a copy with the given fluff probability and flood parameters. */
     public DandelionConfig with(double probability, FloodConfig other) {
         return new DandelionConfig(probability, epoch, failSafe, stemsMax, other);
     }

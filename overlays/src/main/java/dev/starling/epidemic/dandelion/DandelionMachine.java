@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A peer of stems and floods: see the package. */
+/** The state machine of a Dandelion peer. The package documentation describes the protocol. */
 public final class DandelionMachine
         implements Machine<OverlayInput<DandelionMessage, Publish>, OverlayOutput<DandelionMessage, Delivered>> {
     private static final int SELF = -1;
@@ -25,14 +25,18 @@ public final class DandelionMachine
     private final DandelionConfig config;
     private final Neighbours neighbours;
     private final FloodMachine flood;
-    /** What was on a stem here and has not come by in a flood, in the order of arrival. */
+    /** The items that this peer forwarded on a stem and has not yet seen in a flood, in arrival order. */
     private final Map<Long, Waiting> stems = new LinkedHashMap<>();
 
     private final int[] relays = new int[RELAYS];
     private final Map<Integer, Integer> relayOf = new TreeMap<>();
     private long epochEndsNs = Long.MIN_VALUE;
 
-    /** @param neighbours the links that are up from the start */
+    /**
+     * Creates a peer.
+     *
+     * @param neighbours the peers whose links are up from the start
+     */
     public DandelionMachine(DandelionConfig config, int... neighbours) {
         this.config = config;
         this.neighbours = new Neighbours(config.flood().neighboursMax(), neighbours);
@@ -78,7 +82,7 @@ public final class DandelionMachine
         }
     }
 
-    /** Ends the stem by luck, or where it has come round in a circle. */
+    /** Handles a stem message. The stem ends with the fluff probability, or if it has looped back to this peer. */
     private void stemmed(int from, Item item, Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
         if (stems.containsKey(item.id()) || env.random().nextDouble() < config.fluff()) {
             fluff(item, env);
@@ -105,7 +109,7 @@ public final class DandelionMachine
             }
         }
         int which = relayOf.computeIfAbsent(from, none -> env.random().nextInt(RELAYS));
-        // Back to where it came from a stem would only circle.
+        // Avoid sending the item back to its sender, which would only create a loop.
         return relays[which] == from ? relays[1 - which] : relays[which];
     }
 

@@ -3,11 +3,11 @@ package dev.starling.epidemic.dandelion;
 import dev.starling.epidemic.Item;
 import dev.starling.epidemic.flood.FloodMessage;
 
-/** What peers send. */
+/** A message between Dandelion peers. */
 public sealed interface DandelionMessage {
-    /** Along a stem. */
+    /** An item in the stem phase. */
     record Stem(Item item) implements DandelionMessage {}
 
-    /** A copy of the flood. */
+    /** An item in the fluff phase, in which it is flooded. */
     record Fluff(FloodMessage copy) implements DandelionMessage {}
 }

@@ -10,7 +10,7 @@ import dev.starling.epidemic.Neighbours;
 import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.SeenIds;
 
-/** A peer that floods: see the package. */
+/** The state machine of a flooding peer. The package documentation describes the protocol. */
 public final class FloodMachine
         implements Machine<OverlayInput<FloodMessage, Publish>, OverlayOutput<FloodMessage, Delivered>> {
     private static final int NOBODY = -1;
@@ -20,14 +20,18 @@ public final class FloodMachine
     private final SeenIds seen;
     private int rejected;
 
-    /** @param neighbours the links that are up from the start */
+    /**
+     * Creates a peer.
+     *
+     * @param neighbours the peers whose links are up from the start
+     */
     public FloodMachine(FloodConfig config, int... neighbours) {
         this.config = config;
         this.neighbours = new Neighbours(config.neighboursMax(), neighbours);
         seen = new SeenIds(config.seenMax());
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
@@ -58,12 +62,12 @@ public final class FloodMachine
         }
         if (seen.add(message.item().id())) {
             int ttl = message.ttl() == FloodConfig.UNLIMITED ? FloodConfig.UNLIMITED : message.ttl() - 1;
-            // A stranger's TTL does not reach further than our own would.
+            // Cap the TTL of a received message at the configured TTL.
             spread(message.item(), Math.min(ttl, config.ttl()), message.hops(), from, env);
         }
     }
 
-    /** Delivers, and sends on to all but {@code except} while there is TTL. */
+    /** Delivers an item and, if the TTL allows, forwards it to all neighbours but {@code except}. */
     private void spread(
             Item item, int ttl, int hops, int except, Env<? super OverlayOutput<FloodMessage, Delivered>> env) {
         env.out(new OverlayOutput.Notify<>(new Delivered(item, hops)));

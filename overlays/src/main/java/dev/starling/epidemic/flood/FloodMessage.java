@@ -3,9 +3,10 @@ package dev.starling.epidemic.flood;
 import dev.starling.epidemic.Item;
 
 /**
- * A copy of an item on its way.
+ * A copy of a flooded item.
  *
- * @param ttl how many links it may still cross, this one included; {@link FloodConfig#UNLIMITED} for all
- * @param hops how many links it has crossed when it arrives
+ * @param ttl the number of links that the copy may still cross, including the current one, or
+ *     {@link FloodConfig#UNLIMITED}
+ * @param hops the number of links that the copy has crossed on arrival
  */
 public record FloodMessage(Item item, int ttl, int hops) {}

@@ -1,6 +1,6 @@
 /**
- * Flooding: what comes for the first time goes on to all neighbours except the one it came from. Gnutella's QUERY, and the
- * limit of every gossip.
+ * Flooding: a peer forwards the first copy of an item to all neighbours except the sender. Gnutella's QUERY works like
+ * this, and it is the limiting case of every gossip protocol.
  *
  * <pre>
  *            publish or first copy: deliver
@@ -8,12 +8,13 @@
  *            ttl > 1: to all others, ttl − 1     ▲─────┘
  * </pre>
  *
- * <p>On a connected graph of N peers and E links, without TTL and loss and whatever the latencies: exactly 2E − (N − 1)
- * messages, since each peer sends over each of its links except the one the first copy came by. With TTL T and degree C at
- * most C·((C−1)^T − 1)/(C−2) others are reached, with equality on trees alone (Ritter 2001).
+ * <p>On a connected graph of N peers and E links, without a TTL or loss, a flood takes exactly 2E − (N − 1) messages
+ * regardless of latencies, because each peer sends on all its links except the one on which the first copy arrived.
+ * With TTL T and degree C, a flood reaches at most C·((C−1)^T − 1)/(C−2) other peers, with equality only on trees
+ * (Ritter 2001).
  *
- * <p>The first copy counts. Where latencies differ it may come by more hops and with less TTL than a later one, and the
- * reach shrinks by that; no second forwarding makes up for it.
+ * <p>Only the first copy is forwarded. If latencies differ, that copy may have taken more hops and have a lower TTL
+ * than a later one, which reduces the reach.
  */
 @NullMarked
 package dev.starling.epidemic.flood;

@@ -3,30 +3,30 @@ package dev.starling.epidemic.gossip;
 import java.time.Duration;
 
 /**
- * How a peer gossips.
+ * The parameters of round-based gossip.
  *
- * @param mode who takes the initiative
- * @param fanout partners a round, drawn independently
- * @param roundsHot for how many rounds an item is passed on; {@link #FOREVER}, or 1 for infect and die
- * @param periodNs between the beginnings of rounds
- * @param itemsMax items that are remembered; the oldest makes room
- * @param idsMax ids in a question; one with more is refused
+ * @param mode push, pull or both
+ * @param fanout the number of partners per round, drawn independently
+ * @param roundsHot the number of rounds in which an item is forwarded: {@link #FOREVER}, or 1 for infect and die
+ * @param periodNs the interval between the starts of rounds
+ * @param itemsMax the maximum number of stored items; the oldest is evicted first
+ * @param idsMax the maximum number of ids in a pull request; a larger request is rejected
  */
 public record GossipConfig(Mode mode, int fanout, int roundsHot, long periodNs, int itemsMax, int idsMax) {
-    /** An item is passed on until it is forgotten. */
+    /** The value of {@code roundsHot} that forwards an item until it is evicted. */
     public static final int FOREVER = Integer.MAX_VALUE;
 
-    /** Push and pull with one partner a second, for ever. */
+    /** Push–pull with one partner per second and no limit on rounds. */
     public static final GossipConfig DEFAULT =
             new GossipConfig(Mode.PUSH_PULL, 1, FOREVER, Duration.ofSeconds(1).toNanos(), 1024, 1024);
 
-    /** Who takes the initiative. */
+    /** The side that initiates a transfer. */
     public enum Mode {
-        /** Those who know. */
+        /** Peers send their hot items unsolicited. */
         PUSH,
-        /** Those who may not know. */
+        /** Peers request the items that they may lack. */
         PULL,
-        /** Both. */
+        /** Peers both push and pull. */
         PUSH_PULL;
 
         boolean pushes() {
@@ -40,30 +40,29 @@ public record GossipConfig(Mode mode, int fanout, int roundsHot, long periodNs, 
 
     public GossipConfig {
         if (fanout < 1 || roundsHot < 1 || periodNs < 1 || itemsMax < 1 || idsMax < itemsMax) {
-            throw new IllegalArgumentException(
-                    "fanout, rounds, period and items start at 1, and a question has room for all"
-                            + " items: fanout " + fanout + ", roundsHot " + roundsHot + ", periodNs " + periodNs
-                            + ", itemsMax "
-                            + itemsMax + ", idsMax " + idsMax);
+            throw new IllegalArgumentException("all values must be at least 1, and idsMax at least itemsMax: fanout "
+                    + fanout + ", roundsHot " + roundsHot + ", periodNs " + periodNs
+                    + ", itemsMax "
+                    + itemsMax + ", idsMax " + idsMax);
         }
     }
 
-    /** The same with another initiative. */
+    /** Returns a copy with the given mode. */
     public GossipConfig mode(Mode other) {
         return new GossipConfig(other, fanout, roundsHot, periodNs, itemsMax, idsMax);
     }
 
-    /** The same with another number of partners. */
+    /** Returns a copy with the given number of partners per round. */
     public GossipConfig fanout(int partners) {
         return new GossipConfig(mode, partners, roundsHot, periodNs, itemsMax, idsMax);
     }
 
-    /** The same with another number of rounds. */
+    /** Returns a copy in which items stay hot for the given number of rounds. */
     public GossipConfig roundsHot(int rounds) {
         return new GossipConfig(mode, fanout, rounds, periodNs, itemsMax, idsMax);
     }
 
-    /** The same with another period. */
+    /** Returns a copy with the given round interval. */
     public GossipConfig period(Duration period) {
         return new GossipConfig(mode, fanout, roundsHot, period.toNanos(), itemsMax, idsMax);
     }

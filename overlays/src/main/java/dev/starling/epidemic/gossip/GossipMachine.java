@@ -12,21 +12,24 @@ import dev.starling.epidemic.Retired;
 import dev.starling.epidemic.View;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that gossips: see the package. */
+/** The state machine of a peer that runs round-based gossip. The package documentation describes the protocol. */
 public final class GossipMachine
         implements Machine<OverlayInput<GossipMessage, Publish>, OverlayOutput<GossipMessage, EpidemicEvent>> {
     private static final GossipMessage.Pull KNOWS_NOTHING = new GossipMessage.Pull(new long[0]);
     private static final int FRESH = -1;
 
-    /** An item here. */
+    /** A stored item, as a node of a singly linked list. */
     private static final class Held {
         final long id;
-        /** As it is passed on: made once, since a round is as cheap as what it allocates. */
+        /**
+         * The message with which the item is pushed. It is created once, because allocation dominates the cost of a
+         * round.
+         */
         final GossipMessage.Push push;
-        /** The one that came before. */
+        /** The item that arrived before this one. */
         @Nullable
         Held before;
-        /** Rounds in which it is still passed on; {@link #FRESH} before its first. */
+        /** The number of rounds in which the item will still be forwarded, or {@link #FRESH} before its first round. */
         int left = FRESH;
 
         Held(Item item, int hops, @Nullable Held before) {
@@ -40,9 +43,12 @@ public final class GossipMachine
     private final View view;
     private final long firstRoundNs;
     private long nextRoundNs;
-    /** What came last, and through it all that came before. */
+    /** The most recent item, which is the head of the list. */
     private @Nullable Held newest;
-    /** Its id, since most messages are of what came last: who has it already is not even looked at then. */
+    /**
+     * The id of {@link #newest}. Most messages carry that item, so this field detects most duplicates without a pointer
+     * dereference.
+     */
     private long newestId;
 
     private int size;
@@ -50,9 +56,9 @@ public final class GossipMachine
     private GossipMessage.Pull question = KNOWS_NOTHING;
 
     /**
-     * A peer that knows nothing yet.
+     * Creates a peer without items.
      *
-     * @param firstRoundNs when its first round begins; peers of a real network choose it at random
+     * @param firstRoundNs the start time of the first round; in a real network each peer chooses it at random
      */
     public GossipMachine(GossipConfig config, View view, long firstRoundNs) {
         this.config = config;
@@ -61,7 +67,7 @@ public final class GossipMachine
         nextRoundNs = config.mode().pulls() ? firstRoundNs : Env.NEVER;
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
@@ -79,7 +85,7 @@ public final class GossipMachine
             case OverlayInput.Command<GossipMessage, Publish> in ->
                 learn(in.command().item(), 0, env);
             case OverlayInput.Tick<GossipMessage, Publish> in -> round(env);
-            // Whom to gossip with is the view's business.
+            // Partners come from the view, so link changes are ignored.
             case OverlayInput.LinkUp<GossipMessage, Publish> in -> {}
             case OverlayInput.LinkDown<GossipMessage, Publish> in -> {}
         }
@@ -118,7 +124,7 @@ public final class GossipMachine
         newest = new Held(item, hops, newest);
         newestId = item.id();
         if (size == config.itemsMax()) {
-            // The oldest makes room.
+            // Evict the oldest item.
             (last == null ? newest : last).before = null;
         } else {
             size++;
@@ -141,7 +147,7 @@ public final class GossipMachine
         return ids;
     }
 
-    /** The first round that begins at or after this moment. */
+    /** Returns the start time of the first round that begins at or after {@code ns}. */
     private long roundFrom(long ns) {
         long rounds = Math.max(0, Math.ceilDiv(ns - firstRoundNs, config.periodNs()));
         return firstRoundNs + rounds * config.periodNs();
@@ -164,7 +170,10 @@ public final class GossipMachine
         nextRoundNs = goesOn ? roundFrom(env.nowNs() + 1) : Env.NEVER;
     }
 
-    /** A round later: what was fresh becomes hot, what was hot long enough retires. Whether anything is hot. */
+    /**
+     * Advances all items by one round: fresh items become hot, and items that have been hot long enough are retired.
+     * Returns whether any item is hot.
+     */
     private boolean age(Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         boolean hot = false;
         for (Held one = newest; one != null; one = one.before) {
@@ -178,7 +187,7 @@ public final class GossipMachine
         return hot;
     }
 
-    /** All hot items to one partner. */
+    /** Sends all hot items to one random partner. */
     private void push(Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         int partner = view.draw(env.random());
         for (Held one = newest; one != null; one = one.before) {

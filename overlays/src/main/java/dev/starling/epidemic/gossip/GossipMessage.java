@@ -2,22 +2,22 @@ package dev.starling.epidemic.gossip;
 
 import dev.starling.epidemic.Item;
 
-/** What gossiping peers say to each other. */
+/** A message between gossiping peers. */
 public sealed interface GossipMessage {
     /**
-     * An item, unasked.
+     * An unsolicited item.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the item has crossed on arrival
      */
     record Push(Item item, int hops) implements GossipMessage {}
 
     /**
-     * A question for whatever is not among these ids.
+     * A request for the hot items whose ids are not listed.
      *
-     * @param known owned by the message; nobody writes to it
+     * @param known the ids that the sender has; the message owns the array, and it must not be modified
      */
     record Pull(long[] known) implements GossipMessage {}
 
-    /** An item that a question asked for. */
+    /** An item sent in response to a pull request. */
     record Reply(Item item, int hops) implements GossipMessage {}
 }

@@ -1,27 +1,29 @@
 /**
- * Gossip in rounds: every peer picks partners at random and pushes what it knows, asks for what it lacks, or both.
+ * Round-based gossip: in each round a peer picks random partners and pushes its items to them, pulls the items that it
+ * lacks, or does both.
  *
  * <pre>
- * tick: round begins ── what came before becomes hot; after {@code roundsHot} rounds it retires
+ * tick: a round begins ── new items become hot; after {@code roundsHot} rounds they are retired
  *        ├─ push: each hot item to f partners
- *        └─ pull: the ids it knows to f partners ──► they answer with hot items that are missing
+ *        └─ pull: the known ids to f partners ──► they respond with the hot items that are missing
  * </pre>
  *
- * <p>Rounds are synchronous in the sense of the literature: what comes in during a round is passed on from the peer's next
- * one. Partners are drawn independently, so one may be drawn twice. With i the informed share, f partners and q = 1 − loss,
- * one round gives
+ * <p>Rounds are synchronous as in the literature: an item that arrives during a round is forwarded from the peer's next
+ * round on. Partners are drawn independently, so a partner may be drawn twice. With the informed fraction i, f partners
+ * and q = 1 − loss, one round gives
  *
  * <pre>
  * push       i' = 1 − (1 − i)·e^(−f·q·i)
- * pull       i' = 1 − (1 − i)·(1 − q²·i)^f       a question and an answer: both have to arrive
+ * pull       i' = 1 − (1 − i)·(1 − q²·i)^f       both the request and the response must arrive
  * push–pull  both factors
  * </pre>
  *
- * <p>Pushing for ever reaches everybody in about ln N/ln(1 + fq) + ln N/(fq) rounds (Pittel 1987); pushing in one round only
- * (infect and die) reaches the share π = 1 − e^(−fqπ) of many, given that it takes off at all.
+ * <p>Pushing forever reaches all peers in about ln N/ln(1 + fq) + ln N/(fq) rounds (Pittel 1987). Pushing for one round
+ * only (infect and die) reaches the fraction π = 1 − e^(−fqπ) of a large network, provided that the epidemic does not
+ * die out early.
  *
- * <p>Left out: summaries for the question. It names every id that is known, which is right for items that are few or short
- * lived; for thousands there is set reconciliation.
+ * <p>A pull request lists every known id instead of a summary. This suits items that are few or short-lived; thousands
+ * of items would need set reconciliation.
  */
 @NullMarked
 package dev.starling.epidemic.gossip;

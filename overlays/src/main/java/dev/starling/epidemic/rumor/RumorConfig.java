@@ -3,41 +3,43 @@ package dev.starling.epidemic.rumor;
 import java.time.Duration;
 
 /**
- * A variant of rumor mongering.
+ * The parameters that select a variant of rumor mongering.
  *
- * @param variant who chooses the partner
- * @param feedback whether only contacts that knew already bore; blind otherwise
- * @param counter whether interest ends after k such contacts; by a coin of 1/k otherwise
- * @param k from 1 on
- * @param periodNs a cycle
- * @param rumorsMax rumours that are remembered; the oldest makes room
+ * @param variant push or pull
+ * @param feedback whether only contacts with sites that already had the rumor count towards losing interest; if false,
+ *     all contacts count (blind)
+ * @param counter whether a site loses interest after k such contacts; if false, it does so with probability 1/k at each
+ *     one (coin)
+ * @param k the parameter of the counter or coin, at least 1
+ * @param periodNs the length of a cycle
+ * @param rumorsMax the maximum number of stored rumors; the oldest is evicted first
  */
 public record RumorConfig(Variant variant, boolean feedback, boolean counter, int k, long periodNs, int rumorsMax) {
-    /** Push with feedback and a counter of 3, a cycle a second. */
+    /** Push with feedback and a counter of 3, at one cycle per second. */
     public static final RumorConfig DEFAULT =
             new RumorConfig(Variant.PUSH, true, true, 3, Duration.ofSeconds(1).toNanos(), 1024);
 
-    /** Who chooses the partner. */
+    /** The side that initiates a contact. */
     public enum Variant {
-        /** Those who know a hot rumour. */
+        /** Sites with a hot rumor send it to a random site. */
         PUSH,
-        /** Everybody. */
+        /** Every site asks a random site for its hot rumors. */
         PULL
     }
 
     public RumorConfig {
         if (k < 1 || periodNs < 1 || rumorsMax < 1) {
             throw new IllegalArgumentException(
-                    "k, period and rumours start at 1: k " + k + ", periodNs " + periodNs + ", rumorsMax " + rumorsMax);
+                    "all values must be at least 1: k " + k + ", periodNs " + periodNs + ", rumorsMax " + rumorsMax);
         }
     }
 
-    /** Another variant with the same limits. */
+    /** Returns a copy with the given variant and the same period and capacity. */
     public RumorConfig variant(Variant other, boolean withFeedback, boolean withCounter, int limit) {
         return new RumorConfig(other, withFeedback, withCounter, limit, periodNs, rumorsMax);
     }
 
-    /** The same with another cycle. */
+    /** Returns a copy with the given cycle length. */
     public RumorConfig period(Duration period) {
         return new RumorConfig(variant, feedback, counter, k, period.toNanos(), rumorsMax);
     }

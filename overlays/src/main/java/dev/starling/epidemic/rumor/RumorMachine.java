@@ -15,25 +15,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A site that mongers rumours: see the package. */
+/** The state machine of a site that runs rumor mongering. The package documentation describes the protocol. */
 public final class RumorMachine
         implements Machine<OverlayInput<RumorMessage, Publish>, OverlayOutput<RumorMessage, EpidemicEvent>> {
     private static final RumorMessage.Ask ASK = new RumorMessage.Ask();
 
     private enum State {
-        /** Heard in this cycle; hot from the next. */
+        /** The rumor arrived in this cycle and becomes hot in the next. */
         FRESH,
         HOT,
         REMOVED
     }
 
-    /** A rumour here. */
+    /** A stored rumor with its state. */
     private static final class Known {
         final Item item;
         final int hops;
         State state = State.FRESH;
         int bored;
-        /** Verdicts of this cycle. */
+        /** Whether any feedback arrived in this cycle. {@link #needed} records whether any of it was positive. */
         boolean told;
 
         boolean needed;
@@ -48,15 +48,15 @@ public final class RumorMachine
     private final View view;
     private final long firstCycleNs;
     private long nextCycleNs;
-    /** In the order of arrival. */
+    /** The stored rumors in arrival order. */
     private final List<Known> known = new ArrayList<>(1);
 
     private int rejected;
 
     /**
-     * A site that knows nothing yet.
+     * Creates a site without rumors.
      *
-     * @param firstCycleNs when its first cycle begins
+     * @param firstCycleNs the start time of the first cycle
      */
     public RumorMachine(RumorConfig config, View view, long firstCycleNs) {
         this.config = config;
@@ -65,7 +65,7 @@ public final class RumorMachine
         nextCycleNs = config.variant() == Variant.PULL ? firstCycleNs : Env.NEVER;
     }
 
-    /** How many messages no honest site sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
@@ -105,7 +105,7 @@ public final class RumorMachine
         }
     }
 
-    /** Whether it was news. */
+    /** Stores and delivers a rumor unless it is already known, and returns whether it was new. */
     private boolean learn(Item item, int hops, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
         if (find(item.id()) != null) {
             return false;
@@ -156,7 +156,7 @@ public final class RumorMachine
         nextCycleNs = goesOn ? cycleFrom(env.nowNs() + 1) : Env.NEVER;
     }
 
-    /** Pull with feedback and counter: what a whole cycle says. */
+    /** Evaluates and clears the feedback of the past cycle. Only pull with feedback and a counter uses the result. */
     private void closeCycle(Known one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
         if (one.state == State.HOT && one.told && countsCycles()) {
             if (one.needed) {
@@ -173,7 +173,7 @@ public final class RumorMachine
         return config.variant() == Variant.PULL && config.feedback() && config.counter();
     }
 
-    /** Tells all that is hot. */
+    /** Sends all hot rumors to a site. */
     private void tell(int to, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
         for (Known one : known) {
             if (one.state == State.HOT) {
@@ -197,7 +197,10 @@ public final class RumorMachine
         }
     }
 
-    /** A contact, or a cycle of them, that bores. */
+    /**
+     * Counts a contact, or a cycle of contacts, towards losing interest, and retires the rumor if the counter or coin
+     * decides so.
+     */
     private void bore(Known one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
         one.bored++;
         boolean over = config.counter() ? one.bored >= config.k() : env.random().nextInt(config.k()) == 0;

@@ -2,18 +2,18 @@ package dev.starling.epidemic.rumor;
 
 import dev.starling.epidemic.Item;
 
-/** What rumor mongers say to each other. */
+/** A message between sites that run rumor mongering. */
 public sealed interface RumorMessage {
     /**
-     * A rumour, told.
+     * A rumor.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the rumor has crossed on arrival
      */
     record Rumor(Item item, int hops) implements RumorMessage {}
 
-    /** Feedback to whoever told a rumour: whether it was news. */
+    /** Feedback to the sender of a rumor, stating whether the rumor was new to the recipient. */
     record Verdict(long id, boolean needed) implements RumorMessage {}
 
-    /** A question for whatever is hot. */
+    /** A request for all hot rumors. */
     record Ask() implements RumorMessage {}
 }

@@ -1,27 +1,29 @@
 /**
- * Rumor mongering (Demers et al. 1987, CSL-89-1): who knows a rumour spreads it until spreading it bores them, so that
- * traffic ends by itself and a few never hear.
+ * Rumor mongering (Demers et al. 1987, CSL-89-1). A site spreads a rumor until it loses interest, so the traffic stops
+ * by itself and a few sites never receive the rumor.
  *
  * <pre>
- *                 hears                       loses interest
+ *                receives                     loses interest
  * susceptible ───────────► infective (hot) ─────────────────► removed
  *
- * push   each cycle an infective site sends its hot rumours to one site drawn at random
- * pull   each cycle every site asks one site drawn at random, which answers with its hot rumours
+ * push   in each cycle, an infective site sends its hot rumors to one random site
+ * pull   in each cycle, every site asks one random site, which responds with its hot rumors
  *
- *            feedback: only contacts that knew already bore     blind: every contact bores
+ *            feedback: only unnecessary contacts count          blind: every contact counts
  * coin       lose interest with probability 1/k                 the same
  * counter    lose interest after k such contacts                the same
  * </pre>
  *
- * <p>Pull with feedback and counter counts cycles, as the paper does: one in which at least one recipient needed the rumour
- * sets the counter back, one in which rumours were sent and none was needed counts one.
+ * <p>Pull with feedback and a counter counts cycles, as in the paper. A cycle in which at least one recipient needed
+ * the rumor resets the counter. A cycle in which the rumor was sent and no recipient needed it increments the counter.
  *
- * <p>Measures: residue s, the share that never hears; traffic m, rumours sent by the number of sites; delays t_ave and
- * t_last in cycles. Every push variant obeys s = e^(−m); push with feedback and coin s = e^(−(k+1)(1−s)).
+ * <p>The metrics are the residue s (the fraction of sites that never receive the rumor), the traffic m (rumors sent per
+ * site), and the delays t_ave and t_last in cycles. Every push variant obeys s = e^(−m); push with feedback and a coin
+ * obeys s = e^(−(k+1)(1−s)).
  *
- * <p>Cycles are synchronous: what comes in during a cycle is hot from the next one, and a contact knew already when the
- * rumour had come earlier in the same cycle. Left out: connection limits, hunting, minimization and death certificates.
+ * <p>Cycles are synchronous: a rumor that arrives during a cycle is hot from the next cycle on. A contact is also
+ * unnecessary if the recipient got the rumor earlier in the same cycle. Connection limits, hunting, minimization and
+ * death certificates are not implemented.
  */
 @NullMarked
 package dev.starling.epidemic.rumor;

@@ -9,7 +9,7 @@ import dev.starling.epidemic.Item;
 import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.SeenIds;
 
-/** A peer that knows everybody and tells each of them: see the package. */
+/** The state machine of a peer that knows all other peers and sends each published item to each of them. */
 public final class UnicastMachine
         implements Machine<OverlayInput<UnicastMessage, Publish>, OverlayOutput<UnicastMessage, Delivered>> {
     private static final int SEEN_MAX = 4096;
@@ -18,7 +18,7 @@ public final class UnicastMachine
     private final int peers;
     private final SeenIds seen = new SeenIds(SEEN_MAX);
 
-    /** One of the peers from 0 to {@code peers} − 1. */
+    /** Creates peer {@code self} of a group that is numbered from 0 to {@code peers} − 1. */
     public UnicastMachine(int self, int peers) {
         this.self = self;
         this.peers = peers;

@@ -2,5 +2,5 @@ package dev.starling.epidemic.unicast;
 
 import dev.starling.epidemic.Item;
 
-/** An item, from whoever published it. */
+/** An item sent directly by its publisher. */
 public record UnicastMessage(Item item) {}

@@ -1,6 +1,6 @@
 /**
- * Unicast to all: whoever publishes sends to each of the others, one after another. N − 1 copies, one hop, nothing that
- * could break on the way, and everything on one line and one pair of shoulders.
+ * Broadcast by unicast: the publisher sends a copy to each other peer in turn. This takes N − 1 copies and one hop and
+ * involves no forwarder that could fail, but the publisher and its link carry the whole load.
  */
 @NullMarked
 package dev.starling.epidemic.unicast;

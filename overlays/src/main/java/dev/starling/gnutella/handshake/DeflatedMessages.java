@@ -10,8 +10,8 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The messages of one link, where each direction is one stream of zlib. Both are flushed behind each message, so that it arrives as
- * soon as an uncompressed one.
+ * The message compression of one link, on which each direction is a single zlib stream. The stream is flushed after
+ * each message, so compression does not delay it.
  */
 public final class DeflatedMessages implements AutoCloseable {
     private static final int PART_BYTES = 4 << 10;
@@ -19,16 +19,22 @@ public final class DeflatedMessages implements AutoCloseable {
     private final Deflater deflater = new Deflater();
     private final Inflater inflater = new Inflater();
     private final byte[] part = new byte[PART_BYTES];
-    /** Holds the longest message, and what may come with its end. */
+    /**
+     * The buffer for decompressed bytes. It holds the longest message plus the data that may be inflated together with
+     * its end.
+     */
     private final ByteBuffer whole =
             ByteBuffer.allocate(GnutellaCodec.HEADER_BYTES + GnutellaCodec.PAYLOAD_BYTES_MAX + PART_BYTES);
 
     private boolean closed;
 
-    /** A link whose handshake has just ended. */
+    /** Creates the state for a link whose handshake has just completed. */
     public DeflatedMessages() {}
 
-    /** A message that leaves. Who sends on another thread than the one that closes this holds a lock for both. */
+    /**
+     * Compresses an outgoing message. A caller that sends on one thread and calls {@link #close} on another must guard
+     * both with a lock.
+     */
     public byte[] deflate(byte[] message) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (closed) {
@@ -45,10 +51,10 @@ public final class DeflatedMessages implements AutoCloseable {
     }
 
     /**
-     * Takes all bytes that have come.
+     * Consumes and decompresses all remaining bytes of the buffer.
      *
-     * @param taker gets each message that is complete
-     * @throws IllegalArgumentException where no honest peer sends this
+     * @param taker the callback for each complete message
+     * @throws IllegalArgumentException if the compressed stream or a message is malformed
      */
     public void inflate(ByteBuffer data, Consumer<? super GnutellaMessage> taker) {
         byte[] bytes = new byte[data.remaining()];
@@ -63,7 +69,7 @@ public final class DeflatedMessages implements AutoCloseable {
                 whole.compact();
             }
         } catch (DataFormatException e) {
-            throw new IllegalArgumentException("what came is not compressed as it was said to be", e);
+            throw new IllegalArgumentException("the peer announced deflate, but sent an invalid zlib stream", e);
         }
         if (inflater.finished() || inflater.needsDictionary()) {
             throw new IllegalArgumentException("the compressed stream ended before the link");

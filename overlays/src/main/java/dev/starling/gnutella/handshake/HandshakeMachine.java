@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** One side of a handshake; afterwards bytes pass as they are. See the package. */
+/**
+ * The state machine of one side of a Gnutella handshake. After the handshake, it passes bytes through unchanged. The
+ * package documentation shows the exchange.
+ */
 public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<Agreed>> {
-    /** How long the other side may take. */
+    /** The time within which the handshake must complete. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String CONNECT_04 = "GNUTELLA CONNECT/0.4";
@@ -38,14 +41,14 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     }
 
     /**
-     * What a side offers beside its role.
+     * The optional features that a side advertises in addition to its role.
      *
-     * @param deflate whether it can take messages compressed, and compresses its own where the other side can
-     * @param inTurn whether it asks its neighbours one after another
-     * @param remote the other side's address as this one sees it; empty to keep it to oneself
+     * @param deflate whether it accepts compressed messages, and compresses its own if the remote peer accepts them
+     * @param inTurn whether it uses dynamic querying
+     * @param remote the remote peer's observed address for the {@code Remote-IP} header, or empty to omit the header
      */
     public record Manners(boolean deflate, boolean inTurn, Optional<IpAddress> remote) {
-        /** Nothing. */
+        /** No optional features. */
         public static final Manners PLAIN = new Manners(false, false, Optional.empty());
     }
 
@@ -67,15 +70,15 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     private long deadlineNs = Env.NEVER;
 
     /**
-     * A side.
+     * Creates one side of a handshake without optional features.
      *
-     * @param userAgent name/version
+     * @param userAgent the {@code User-Agent} value, as name/version
      */
     public HandshakeMachine(boolean initiator, Standing self, String userAgent) {
         this(initiator, self, userAgent, Manners.PLAIN);
     }
 
-    /** The same with more to offer. */
+    /** Creates one side of a handshake with the given optional features. */
     public HandshakeMachine(boolean initiator, Standing self, String userAgent, Manners manners) {
         this.initiator = initiator;
         this.self = self;
@@ -83,22 +86,25 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         this.manners = manners;
     }
 
-    /** What the other side calls itself; empty where it does not say. */
+    /** Returns the remote peer's {@code User-Agent}, or an empty string if it sent none. */
     public String program() {
         return program;
     }
 
-    /** Whether what we send behind the handshake is one stream of zlib. */
+    /** Returns whether the data sent after the handshake is a zlib stream. */
     public boolean sendsDeflated() {
         return weDeflate;
     }
 
-    /** Whether what comes is. */
+    /** Returns whether the data received after the handshake is a zlib stream. */
     public boolean receivesDeflated() {
         return theyDeflate;
     }
 
-    /** Ultrapeers that the other side named; most of all when it refused. */
+    /**
+     * Returns the ultrapeers from the remote peer's {@code X-Try-Ultrapeers} header, which mainly accompanies a
+     * refusal.
+     */
     public List<Endpoint> tries() {
         return tries;
     }
@@ -172,11 +178,11 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             case ANSWER -> answered(head, env);
             case LAST -> {
                 if (accepted(head, env)) {
-                    // Who needs no further ultrapeer has a leaf now, where the other side had no links as one.
+                    // An initiator without links becomes a leaf in this block if no further ultrapeer is needed.
                     done(leafHead(head) ? Role.LEAF : other, head, env);
                 }
             }
-            case BEFORE, DONE, FAILED -> throw new IllegalStateException("a head in step " + step);
+            case BEFORE, DONE, FAILED -> throw new IllegalStateException("unexpected header block in step " + step);
         }
     }
 
@@ -187,7 +193,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     private void asked(Head head, Env<? super LayerOutput<Agreed>> env) {
         if (head.line().equals(CONNECT_04)) {
             if (self.role() != Role.SERVENT || !self.takesEqual()) {
-                fail("refused", "no room for a servent of protocol 0.4", env);
+                fail("refused", "no free slot for a servent of protocol 0.4", env);
                 return;
             }
             say(new Head(OK_04), LineEnd.LF, env);
@@ -205,10 +211,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 step = Step.LAST;
             } else {
                 say(refusal(), LineEnd.CR_LF, env);
-                fail("refused", "no room for " + (other == Role.LEAF ? "a leaf" : "an ultrapeer"), env);
+                fail("refused", "no free slot for " + (other == Role.LEAF ? "a leaf" : "an ultrapeer"), env);
             }
         } else {
-            fail("bad-head", "no handshake that we speak", env);
+            fail("bad-head", "unsupported handshake request", env);
         }
     }
 
@@ -217,7 +223,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             if (head.line().equals(OK_04)) {
                 done(Role.SERVENT, head, env);
             } else {
-                fail("refused", "no servent of protocol 0.4 answers", env);
+                fail("refused", "the response is not a protocol 0.4 handshake", env);
             }
             return;
         }
@@ -243,7 +249,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         if (head.line().startsWith(STATUS_06 + "200")) {
             return true;
         }
-        fail("refused", head.line().startsWith(STATUS_06) ? head.line() : "no answer of protocol 0.6", env);
+        fail(
+                "refused",
+                head.line().startsWith(STATUS_06) ? head.line() : "the response is not a protocol 0.6 handshake",
+                env);
         return false;
     }
 
@@ -264,7 +273,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 .with("X-Max-TTL", "4");
         if (ultrapeer) {
             head = head.with("X-Degree", String.valueOf(self.ultrapeersMax()));
-            // Leaves of gtk-gnutella want both: a high degree, and neighbours that are asked in turn.
+            // gtk-gnutella leaves require both a high degree and dynamic querying.
             head = manners.inTurn ? head.with("X-Dynamic-Querying", "0.1") : head;
         }
         if (manners.deflate) {
@@ -276,7 +285,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         return head.with("Listen-IP", self.listen().toString());
     }
 
-    /** The last words before our messages say whether these are compressed. */
+    /** Adds {@code Content-Encoding} to the last outgoing header block if the messages after it will be compressed. */
     private Head deflating(Head last) {
         weDeflate = theyInflate;
         return weDeflate ? last.with("Content-Encoding", DEFLATE) : last;
@@ -291,7 +300,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                         self.others().stream().map(Endpoint::toString).collect(Collectors.joining(",")));
     }
 
-    /** A stranger's list is taken as far as it makes sense. */
+    /** Parses an untrusted address list, skipping invalid entries and those beyond the limit. */
     private static List<Endpoint> addresses(String text) {
         List<Endpoint> found = new ArrayList<>();
         for (String one : text.split(",", -1)) {

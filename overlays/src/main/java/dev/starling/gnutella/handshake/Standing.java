@@ -5,15 +5,15 @@ import dev.starling.gnutella.GnutellaConfig.Role;
 import java.util.List;
 
 /**
- * What a peer is when a handshake begins.
+ * The local peer's role and connection slots at the start of a handshake.
  *
- * @param role {@code SERVENT} for protocol 0.4
- * @param listen where it takes connections
- * @param leaves how many leaves it has
- * @param leavesMax how many it takes
- * @param ultrapeers how many links to ultrapeers (or, in 0.4, to servents) it has
- * @param ultrapeersMax how many it takes
- * @param others ultrapeers to name to those it refuses
+ * @param role the role; {@code SERVENT} for protocol 0.4
+ * @param listen the address at which it accepts connections
+ * @param leaves the current number of leaves
+ * @param leavesMax the maximum number of leaves
+ * @param ultrapeers the current number of links to ultrapeers or, in protocol 0.4, to servents
+ * @param ultrapeersMax the maximum number of such links
+ * @param others the ultrapeers to suggest to a refused peer
  */
 public record Standing(
         Role role,
@@ -23,27 +23,30 @@ public record Standing(
         int ultrapeers,
         int ultrapeersMax,
         List<Endpoint> others) {
-    /** Addresses in one refusal. */
+    /** The maximum number of addresses in one refusal. */
     static final int OTHERS_MAX = 10;
 
     public Standing {
         if (leaves < 0 || leavesMax < 0 || ultrapeers < 0 || ultrapeersMax < 0) {
-            throw new IllegalArgumentException("counts of links are not negative");
+            throw new IllegalArgumentException("link counts must not be negative");
         }
         others = List.copyOf(others.subList(0, Math.min(OTHERS_MAX, others.size())));
     }
 
-    /** Whether this ultrapeer has room for a leaf. */
+    /** Returns whether this peer is an ultrapeer with a free leaf slot. */
     boolean takesLeaf() {
         return role == Role.ULTRAPEER && leaves < leavesMax;
     }
 
-    /** Whether it has room for an ultrapeer, or a servent for another. */
+    /** Returns whether this ultrapeer or servent has a free slot for a peer of the same role. */
     boolean takesEqual() {
         return role != Role.LEAF && ultrapeers < ultrapeersMax;
     }
 
-    /** Whether the network needs another ultrapeer, as far as one can see here: half of the leaves' places are taken. */
+    /**
+     * Returns whether the network seems to need another ultrapeer, which is the case when half of the leaf slots are
+     * taken.
+     */
     boolean needsUltrapeer() {
         return 2 * leaves >= leavesMax;
     }

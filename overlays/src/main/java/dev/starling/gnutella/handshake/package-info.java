@@ -1,5 +1,5 @@
 /**
- * How a Gnutella connection begins, and how it is decided who is an ultrapeer.
+ * The Gnutella connection handshake, including the negotiation of the ultrapeer and leaf roles.
  *
  * <pre>
  *   initiator                                              responder
@@ -12,8 +12,9 @@
  *                                            ◄──────────   GNUTELLA OK
  * </pre>
  *
- * <p>Who wants to be an ultrapeer says {@code X-Ultrapeer: True}. An ultrapeer that needs no further one answers
- * {@code X-Ultrapeer-Needed: False}, and who has no links yet becomes a leaf by its third block.
+ * <p>A peer that wants to be an ultrapeer sends {@code X-Ultrapeer: True}. An ultrapeer that sees no need for more
+ * ultrapeers responds with {@code X-Ultrapeer-Needed: False}. If the initiator has no links yet, it then declares
+ * itself a leaf in the third header block.
  */
 @NullMarked
 package dev.starling.gnutella.handshake;

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A line and headers.
+ * An HTTP-style header block.
  *
- * @param line the first line
- * @param headers in order
+ * @param line the start line
+ * @param headers the headers, in order
  */
 public record Head(String line, List<Header> headers) {
     private static final int NAME_CHARS_MAX = 64;
 
-    /** How lines end. */
+    /** A line terminator. */
     public enum LineEnd {
-        /** Gnutella 0.6 and HTTP. */
+        /** The terminator of Gnutella 0.6 and HTTP. */
         CR_LF("\r\n"),
-        /** Gnutella 0.4 and {@code GIV}. */
+        /** The terminator of Gnutella 0.4 and {@code GIV}. */
         LF("\n");
 
         private final String text;
@@ -30,19 +30,19 @@ public record Head(String line, List<Header> headers) {
     }
 
     /**
-     * One header.
+     * A header field.
      *
-     * @param name letters, digits and dashes; its case says nothing
-     * @param value without blanks around it
+     * @param name an HTTP token; names are case-insensitive
+     * @param value the value, without leading or trailing white space
      */
     public record Header(String name, String value) {
         public Header {
             if (!isName(name)) {
-                throw new IllegalArgumentException("\"" + shown(name) + "\" is no name of a header");
+                throw new IllegalArgumentException("invalid header name \"" + shown(name) + "\"");
             }
             check(value);
             if (!value.equals(value.strip())) {
-                throw new IllegalArgumentException("blanks around a value would not come back");
+                throw new IllegalArgumentException("a header value must not start or end with white space");
             }
         }
     }
@@ -62,23 +62,23 @@ public record Head(String line, List<Header> headers) {
         check(line);
         headers = List.copyOf(headers);
         if (line.isBlank()) {
-            throw new IllegalArgumentException("a head begins with a line that says something");
+            throw new IllegalArgumentException("the start line of a header block must not be blank");
         }
     }
 
-    /** A line without headers. */
+    /** Creates a block with a start line and no headers. */
     public Head(String line) {
         this(line, List.of());
     }
 
-    /** The same with another header. */
+    /** Returns a copy with one more header. */
     public Head with(String name, String value) {
         List<Header> more = new ArrayList<>(headers);
         more.add(new Header(name, value));
         return new Head(line, more);
     }
 
-    /** The values of a header, joined with commas where it comes several times. */
+    /** Returns the value of a header. The values of a repeated header are joined with commas. */
     public Optional<String> value(String name) {
         StringBuilder joined = new StringBuilder();
         boolean found = false;
@@ -91,12 +91,12 @@ public record Head(String line, List<Header> headers) {
         return found ? Optional.of(joined.toString()) : Optional.empty();
     }
 
-    /** Whether a header says {@code True}. */
+    /** Returns whether a header has the value {@code True}, ignoring case. */
     public boolean says(String name) {
         return value(name).filter("true"::equalsIgnoreCase).isPresent();
     }
 
-    /** As bytes, with the empty line. */
+    /** Encodes the block, including the final empty line. */
     public Bytes encode(LineEnd end) {
         StringBuilder text = new StringBuilder(line).append(end.text);
         for (Header header : headers) {
@@ -108,7 +108,8 @@ public record Head(String line, List<Header> headers) {
     private static void check(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) < ' ' && text.charAt(i) != '\t') {
-                throw new IllegalArgumentException("a head contains the control character " + (int) text.charAt(i));
+                throw new IllegalArgumentException(
+                        "a header block contains the control character " + (int) text.charAt(i));
             }
         }
     }

@@ -7,30 +7,33 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one head after another out of bytes that come in any pieces. Lines may end with CR LF or LF. */
+/**
+ * An incremental parser of consecutive header blocks. The input may be split anywhere, and lines may end with CR LF or
+ * LF.
+ */
 public final class HeadReader {
-    /** The most bytes of a head. */
+    /** The maximum length of a header block. */
     public static final int HEAD_BYTES_MAX = 4096;
-    /** The most headers. */
+    /** The maximum number of headers in a block. */
     public static final int HEADERS_MAX = 64;
 
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(128);
     private final List<String> lines = new ArrayList<>();
     private int taken;
 
-    /** A reader before the first byte. */
+    /** Creates a parser in its initial state. */
     public HeadReader() {}
 
-    /** Whether it is in the middle of a head. */
+    /** Returns whether part of a header block has been read. */
     public boolean begun() {
         return taken > 0;
     }
 
     /**
-     * Takes bytes up to the end of a head, and none beyond.
+     * Consumes bytes up to the end of the next header block, and none beyond it.
      *
-     * @return null where more have to come
-     * @throws IllegalArgumentException where this is no head, or too large a one
+     * @return the block, or null if more bytes are needed
+     * @throws IllegalArgumentException if the block is malformed or too large
      */
     public @Nullable Head read(ByteBuffer in) {
         while (in.hasRemaining()) {
@@ -47,7 +50,7 @@ public final class HeadReader {
             }
             taken += part.length + (ended ? 1 : 0);
             if (taken > HEAD_BYTES_MAX) {
-                throw new IllegalArgumentException("a head has more than " + HEAD_BYTES_MAX + " bytes");
+                throw new IllegalArgumentException("a header block has more than " + HEAD_BYTES_MAX + " bytes");
             }
             if (!ended) {
                 return null;
@@ -61,7 +64,7 @@ public final class HeadReader {
                 return head();
             }
             if (lines.size() > HEADERS_MAX) {
-                throw new IllegalArgumentException("a head has more than " + HEADERS_MAX + " headers");
+                throw new IllegalArgumentException("a header block has more than " + HEADERS_MAX + " headers");
             }
             lines.add(text);
         }
@@ -70,7 +73,7 @@ public final class HeadReader {
 
     private Head head() {
         if (lines.isEmpty()) {
-            throw new IllegalArgumentException("a head begins with an empty line");
+            throw new IllegalArgumentException("a header block begins with an empty line");
         }
         Head head = new Head(lines.getFirst(), headers(lines.subList(1, lines.size())));
         lines.clear();
@@ -83,7 +86,7 @@ public final class HeadReader {
         for (String text : lines) {
             if (text.startsWith(" ") || text.startsWith("\t")) {
                 if (headers.isEmpty()) {
-                    throw new IllegalArgumentException("a header goes on before any has begun");
+                    throw new IllegalArgumentException("a continuation line precedes the first header");
                 }
                 Head.Header before = headers.removeLast();
                 headers.add(new Head.Header(before.name(), (before.value() + " " + text.strip()).strip()));
@@ -91,7 +94,7 @@ public final class HeadReader {
             }
             int colon = text.indexOf(':');
             if (colon < 0) {
-                throw new IllegalArgumentException("\"" + Head.shown(text) + "\" is no header: it has no colon");
+                throw new IllegalArgumentException("invalid header \"" + Head.shown(text) + "\": it has no colon");
             }
             headers.add(new Head.Header(
                     text.substring(0, colon).strip(), text.substring(colon + 1).strip()));

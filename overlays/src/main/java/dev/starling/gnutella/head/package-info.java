@@ -1,4 +1,7 @@
-/** Heads as in HTTP: a line, headers, an empty line. Gnutella's handshakes and transfers both begin with them. */
+/**
+ * HTTP-style header blocks, consisting of a start line, headers and an empty line. Gnutella's handshakes and file
+ * transfers both begin with them.
+ */
 @NullMarked
 package dev.starling.gnutella.head;
 

@@ -5,10 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A part of a file.
+ * A byte range of a file.
  *
- * @param from its first byte
- * @param to its last, inclusive
+ * @param from the offset of the first byte
+ * @param to the offset of the last byte, inclusive
  */
 record ByteRange(long from, long to) {
     private static final Pattern ASKED = Pattern.compile("bytes[= ](\\d{0,18})-(\\d{0,18})");
@@ -18,7 +18,10 @@ record ByteRange(long from, long to) {
         return to - from + 1;
     }
 
-    /** What a Range header asks of a file; empty where that is nothing or not understood. */
+    /**
+     * Parses a {@code Range} header for a file of the given size. Returns empty if the range is malformed or
+     * unsatisfiable.
+     */
     static Optional<ByteRange> asked(String value, long size) {
         Matcher asked = ASKED.matcher(value.strip());
         if (!asked.matches() || (asked.group(1).isEmpty() && asked.group(2).isEmpty())) {
@@ -27,7 +30,7 @@ record ByteRange(long from, long to) {
         long from;
         long to = size - 1;
         if (asked.group(1).isEmpty()) {
-            // The last bytes.
+            // A suffix range selects the last bytes.
             from = Math.max(0, size - Long.parseLong(asked.group(2)));
         } else {
             from = Long.parseLong(asked.group(1));
@@ -38,7 +41,7 @@ record ByteRange(long from, long to) {
         return from <= to ? Optional.of(new ByteRange(from, to)) : Optional.empty();
     }
 
-    /** What a Content-Range header says. Old programs write {@code bytes=}. */
+    /** Parses a {@code Content-Range} header. Old servents write {@code bytes=}, which is also accepted. */
     static Optional<ByteRange> told(String value) {
         Matcher told = TOLD.matcher(value.strip());
         if (!told.matches()) {

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Who wants a file, on one connection. Programs may answer with less than was asked for (gtk-gnutella gives 512 KiB at a
- * time): it asks again where that ended until the file is complete.
+ * The state machine that downloads a file over one connection. A server may return less than the requested range
+ * (gtk-gnutella sends 512 KiB at a time), so the machine requests the remainder until the file is complete.
  */
 public final class DownloadMachine implements Machine<TransferInput, TransferOutput> {
     private static final int RETRY_SECONDS = 60;
@@ -23,28 +23,32 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
     private final String userAgent;
     private final HeadReader reader = new HeadReader();
     private long offset;
-    /** Bytes of the present answer that are still to come. */
+    /** The number of body bytes of the current response that have not arrived yet. */
     private long left;
 
     private boolean over;
 
-    /** A download from a host that is not named: strict programs refuse those, see the other constructor. */
+    /**
+     * Creates a download with an empty {@code Host} header. Strict servers refuse such requests, so prefer the other
+     * constructor.
+     */
     public DownloadMachine(long index, String name, long size, long offset, String userAgent) {
         this("", index, name, size, offset, userAgent);
     }
 
     /**
-     * A download.
+     * Creates a download.
      *
-     * @param host where the connection leads, as {@code address:port}: HTTP/1.1 wants it in each request
-     * @param index as the hit says
-     * @param name as the hit says
-     * @param size of the whole file
-     * @param offset what is there already
+     * @param host the server as {@code address:port}, which HTTP/1.1 requires in each request
+     * @param index the file index from the QueryHit
+     * @param name the file name from the QueryHit
+     * @param size the size of the whole file in bytes
+     * @param offset the number of bytes that were downloaded earlier
      */
     public DownloadMachine(String host, long index, String name, long size, long offset, String userAgent) {
         if (offset < 0 || offset > size) {
-            throw new IllegalArgumentException("of " + size + " bytes one cannot have " + offset + " already");
+            throw new IllegalArgumentException(
+                    "the offset must be from 0 to the file size " + size + ", not " + offset);
         }
         this.host = host;
         this.index = index;
@@ -54,7 +58,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         this.userAgent = userAgent;
     }
 
-    /** How much of the file is there: what a later download goes on from. */
+    /** Returns the number of bytes downloaded so far, which is the offset at which a later download resumes. */
     public long offset() {
         return offset;
     }
@@ -67,7 +71,8 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         switch (input) {
             case TransferInput.Begin in -> ask(env);
             case TransferInput.Received in -> received(in.data(), env);
-            case TransferInput.Served in -> throw new IllegalStateException("a download serves nothing");
+            case TransferInput.Served in ->
+                throw new IllegalStateException("Served is not a valid input for a download");
             case TransferInput.Ended in -> fail("closed", "the connection ended after " + offset + " bytes", env);
         }
     }
@@ -133,7 +138,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         if (range.isPresent()) {
             Optional<ByteRange> told = ByteRange.told(range.get());
             if (told.isEmpty()) {
-                fail("bad-range", "a Content-Range that nobody understands", env);
+                fail("bad-range", "invalid Content-Range header", env);
                 return;
             }
             from = told.get().from();
@@ -142,7 +147,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         if (from != offset || length.isEmpty() || length.get() < 1 || length.get() > size - offset) {
             fail(
                     "bad-range",
-                    "asked for bytes from " + offset + " on, got " + length.orElse(-1L) + " from " + from,
+                    "requested offset " + offset + ", but got " + length.orElse(-1L) + " bytes at offset " + from,
                     env);
             return;
         }

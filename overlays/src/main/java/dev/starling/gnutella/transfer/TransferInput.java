@@ -2,17 +2,17 @@ package dev.starling.gnutella.transfer;
 
 import java.nio.ByteBuffer;
 
-/** What comes into one side of a transfer. */
+/** An input to one side of a file transfer. */
 public sealed interface TransferInput {
-    /** Connected. */
+    /** The connection is established. */
     record Begin() implements TransferInput {}
 
-    /** Bytes of the other side, lent. */
+    /** Bytes from the remote peer. The buffer is valid only during the call. */
     record Received(ByteBuffer data) implements TransferInput {}
 
-    /** The world has sent all that {@link TransferOutput.Serve} asked for. */
+    /** The driver has sent all bytes that {@link TransferOutput.Serve} requested. */
     record Served() implements TransferInput {}
 
-    /** The other side sends nothing more. */
+    /** The remote peer has closed its side of the connection. */
     record Ended() implements TransferInput {}
 }

@@ -3,28 +3,31 @@ package dev.starling.gnutella.transfer;
 import dev.starling.core.Bytes;
 import java.nio.ByteBuffer;
 
-/** What one side of a transfer puts out. */
+/** An output of one side of a file transfer. */
 public sealed interface TransferOutput {
-    /** A head for the other side. */
+    /** A header block to send to the remote peer. */
     record Send(Bytes data) implements TransferOutput {}
 
-    /** Send this part of a file after what was sent, and say {@link TransferInput.Served}. */
+    /**
+     * Asks the driver to send this range of a file after the earlier output, and then to report
+     * {@link TransferInput.Served}.
+     */
     record Serve(long index, long from, long length) implements TransferOutput {}
 
-    /** A part of the file has come; the buffer is lent. */
+    /** A part of the file has arrived. The buffer is valid only during the call. */
     record Content(long offset, ByteBuffer data) implements TransferOutput {}
 
-    /** The file is complete, or the last request is served: the connection may close. */
+    /** The file is complete or the last request has been served, so the connection may be closed. */
     record Done() implements TransferOutput {}
 
-    /** The other side has no room now; ask again after so many seconds. */
+    /** The server has no free upload slot. The download may be retried after the given number of seconds. */
     record Busy(int retrySeconds) implements TransferOutput {}
 
     /**
      * The transfer has failed.
      *
-     * @param code a word for counters
-     * @param reason for people
+     * @param code a short identifier for counters
+     * @param reason a human-readable description
      */
     record Failed(String code, String reason) implements TransferOutput {}
 }

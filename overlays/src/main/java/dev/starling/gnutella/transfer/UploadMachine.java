@@ -15,16 +15,19 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Who gives files, on one connection: reads requests, answers with heads, and has the world send the bytes. */
+/**
+ * The state machine that serves files over one connection. It parses requests, sends the response headers, and asks the
+ * driver to send the file contents.
+ */
 public final class UploadMachine implements Machine<TransferInput, TransferOutput> {
     private static final Pattern REQUEST =
             Pattern.compile("(GET|HEAD) /get/(\\d{1,10})/(.{1,1024}?)/? HTTP/1\\.([01])");
 
     /**
-     * A file that may be asked for.
+     * A shared file.
      *
-     * @param name as hits say it
-     * @param size in bytes
+     * @param name the name as it appears in QueryHits
+     * @param size the size in bytes
      */
     public record Offered(String name, long size) {}
 
@@ -41,20 +44,21 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
     private boolean over;
 
     /**
-     * A connection.
+     * Creates the server side of a connection.
      *
-     * @param files what is given, by index
+     * @param files the shared files by index
      * @param busy whether all upload slots are taken
-     * @param retrySeconds when who is refused for that may ask again
+     * @param retrySeconds the {@code Retry-After} value for a client that is refused because the slots are taken
      */
     public UploadMachine(Map<Long, Offered> files, boolean busy, int retrySeconds) {
         this(files, urn -> OptionalLong.empty(), busy, retrySeconds);
     }
 
     /**
-     * The same for files that may be asked for by their digests.
+     * Creates the server side of a connection on which files can also be requested by SHA-1 URN.
      *
-     * @param named the index of {@code urn:sha1:…}, in capitals behind the last colon; empty where there is none
+     * @param named maps {@code urn:sha1:…}, with the digest in upper case, to the file index, or to empty if there
+     *     is no such file
      */
     public UploadMachine(
             Map<Long, Offered> files, Function<String, OptionalLong> named, boolean busy, int retrySeconds) {
@@ -89,7 +93,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
     private void received(ByteBuffer data, Env<? super TransferOutput> env) {
         while (data.hasRemaining() && !over) {
             if (serving) {
-                fail("pipelined", "a request before the answer to the last", env);
+                fail("pipelined", "a request arrived before the previous response was complete", env);
                 return;
             }
             try {
@@ -168,7 +172,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
 
     private static String decoded(String name) {
         try {
-            // A plus is a plus in a path.
+            // In a URL path, a plus sign is literal.
             return URLDecoder.decode(name.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             return name;

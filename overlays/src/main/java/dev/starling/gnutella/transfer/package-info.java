@@ -1,5 +1,5 @@
 /**
- * The transfer of a found file: HTTP between the two who have found each other.
+ * The transfer of a file that a search has found, by HTTP directly between the two servents.
  *
  * <pre>
  * GET /get/INDEX/NAME HTTP/1.1        ───►   200, 206 with Content-Range, 404, 416, or 503 with Retry-After

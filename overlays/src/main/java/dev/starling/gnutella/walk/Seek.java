@@ -1,9 +1,9 @@
 package dev.starling.gnutella.walk;
 
 /**
- * The command to search.
+ * The command to start a search.
  *
- * @param search a new id, at random
- * @param key what is searched
+ * @param search a new random id
+ * @param key the key to search for
  */
 public record Seek(long search, long key) {}

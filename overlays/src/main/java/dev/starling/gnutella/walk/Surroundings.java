@@ -1,19 +1,25 @@
 package dev.starling.gnutella.walk;
 
-/** What a peer knows of itself and its neighbours. */
+/** A peer's local knowledge of the content and capacities of itself and its neighbours. */
 public interface Surroundings {
-    /** What {@link #holder} answers where nobody has it. */
+    /** The result of {@link #holder} when no holder is known. */
     int NOBODY = -1;
 
-    /** Who has this: the peer itself or, where pointers are replicated over one hop, a neighbour; else {@link #NOBODY}. */
+    /**
+     * Returns the peer that holds the key: the local peer or, with one-hop replication, a neighbour. Returns
+     * {@link #NOBODY} if no holder is known.
+     */
     int holder(long key);
 
-    /** How much this neighbour can carry; walkers choose the highest first where it differs. Equal where nobody cares. */
+    /**
+     * Returns a neighbour's capacity. Biased walkers visit the highest capacity first. By default, all capacities are
+     * equal.
+     */
     default int capacity(int neighbour) {
         return 1;
     }
 
-    /** Whether walkers look at capacities at all. */
+    /** Returns whether walks are biased by capacity. */
     default boolean biased() {
         return false;
     }

@@ -3,28 +3,28 @@ package dev.starling.gnutella.walk;
 import java.time.Duration;
 
 /**
- * How it is searched.
+ * The parameters of a search.
  *
- * @param walkers how many: 16 to 64
- * @param ttl steps of a walker, or links of a flood and of the last ring
- * @param checkEvery after so many steps a walker asks whether to go on: 4
- * @param ringWait how long a ring waits for each of its hops before the next one
- * @param seenMax floods that are remembered to tell duplicates
- * @param neighboursMax links; further ones are ignored
+ * @param walkers the number of walkers, typically 16 to 64
+ * @param ttl the maximum number of steps of a walker, or the TTL of a flood or of the last ring
+ * @param checkEvery the number of steps after which a walker checks with the origin; 4 by default
+ * @param ringWait the time to wait per hop of a ring before the next ring starts
+ * @param seenMax the number of floods remembered to detect duplicates
+ * @param neighboursMax the maximum number of links; further links are ignored
  */
 public record WalkConfig(
         Method method, int walkers, int ttl, int checkEvery, Duration ringWait, int seenMax, int neighboursMax) {
-    /** Ways to search. */
+    /** The search strategy. */
     public enum Method {
         WALK,
         RING,
         FLOOD
     }
 
-    /** Thirty-two walkers of up to 1,024 steps that check every fourth. */
+    /** 32 walkers of at most 1,024 steps, which check with the origin at every fourth step. */
     public static final WalkConfig WALK = new WalkConfig(Method.WALK, 32, 1024, 4, Duration.ofMillis(4), 512, 1 << 20);
 
-    /** Rings up to TTL 8. */
+    /** Expanding rings up to TTL 8. */
     public static final WalkConfig RING = new WalkConfig(Method.RING, 1, 8, 4, Duration.ofMillis(4), 512, 1 << 20);
 
     /** A flood with TTL 8. */
@@ -32,20 +32,20 @@ public record WalkConfig(
 
     public WalkConfig {
         if (walkers < 1 || walkers > 1 << 16 || ttl < 1 || ttl > 1 << 24 || checkEvery < 1) {
-            throw new IllegalArgumentException("a search takes 1 to 65,536 walkers, a TTL from 1 to 2^24 and a check"
-                    + " every 1 or more steps, not " + walkers + ", " + ttl + ", " + checkEvery);
+            throw new IllegalArgumentException("a search needs 1 to 65,536 walkers, a TTL from 1 to 2^24 and a check"
+                    + " interval of at least 1 step, not " + walkers + ", " + ttl + ", " + checkEvery);
         }
         if (!ringWait.isPositive() || seenMax < 1 || neighboursMax < 1) {
-            throw new IllegalArgumentException("waits and limits are positive");
+            throw new IllegalArgumentException("ringWait, seenMax and neighboursMax must be positive");
         }
     }
 
-    /** The same with other walkers. */
+    /** Returns a copy with the given number of walkers and check interval. */
     public WalkConfig walkers(int count, int check) {
         return new WalkConfig(method, count, ttl, check, ringWait, seenMax, neighboursMax);
     }
 
-    /** The same with another TTL. */
+    /** Returns a copy with the given TTL. */
     public WalkConfig ttl(int links) {
         return new WalkConfig(method, walkers, links, checkEvery, ringWait, seenMax, neighboursMax);
     }

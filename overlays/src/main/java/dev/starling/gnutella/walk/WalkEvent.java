@@ -1,13 +1,13 @@
 package dev.starling.gnutella.walk;
 
-/** What a searcher tells. */
+/** An event that a searching or forwarding peer reports. */
 public sealed interface WalkEvent {
-    /** It has been found, after so many steps; comes once a search, at whoever searches. */
+    /** The key was found after the given number of steps. The origin emits this event once per search. */
     record Found(long search, int holder, int steps) implements WalkEvent {}
 
-    /** The question has come here; for a flood the first time only. */
+    /** A query has reached this peer. For a flood, only the first copy is reported. */
     record Asked(long search) implements WalkEvent {}
 
-    /** The last ring has not found it. */
+    /** The last ring has ended without a result. */
     record GaveUp(long search) implements WalkEvent {}
 }

@@ -16,11 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that searches and helps to search: see the package. */
+/**
+ * The state machine of a peer that starts and forwards searches. The package documentation describes the strategies.
+ */
 public final class WalkMachine
         implements Machine<OverlayInput<WalkMessage, Seek>, OverlayOutput<WalkMessage, WalkEvent>> {
     private static final int NOBODY = -1;
-    /** Walkers that wait here for an answer; a stranger's beyond that end. */
+    /** The maximum number of walkers that wait here for a response from their origin. Further walkers are dropped. */
     private static final int WAITING_MAX = 4096;
 
     private record Waiting(Step step, int from) {}
@@ -32,14 +34,18 @@ public final class WalkMachine
     private @Nullable Map<Long, Waiting> waiting;
     private @Nullable Map<Long, SeenIds> walkedTo;
     private final SeenIds seen;
-    /** The search of our own that is under way, and whether it has been found. */
+    /** The search that this peer started last. {@link #found} records whether it has a result. */
     private @Nullable Seek seek;
 
     private boolean found;
     private int ring;
     private long nextRingNs = Env.NEVER;
 
-    /** @param neighbours the links that are up from the start */
+    /**
+     * Creates a peer.
+     *
+     * @param neighbours the peers whose links are up from the start
+     */
     public WalkMachine(WalkConfig config, int self, Surroundings surroundings, int... neighbours) {
         this.config = config;
         this.self = self;
@@ -157,7 +163,10 @@ public final class WalkMachine
         }
     }
 
-    /** To a random neighbour, or to the best that this search has not gone to from here. */
+    /**
+     * Forwards a walker to a random neighbour or, if walks are biased, to the highest-capacity neighbour to which this
+     * peer has not yet sent the search.
+     */
     private void onward(Step step, int from, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
         if (neighbours.size() == 0) {
             return;
@@ -167,7 +176,7 @@ public final class WalkMachine
                 to, new Step(step.search(), step.origin(), step.key(), step.walker(), step.steps() + 1)));
     }
 
-    /** Any but the one it came from, where there is another. */
+    /** Returns a random neighbour, avoiding the previous hop if there is another. */
     private int any(int from, Env<?> env) {
         int to = neighbours.at(env.random().nextInt(neighbours.size()));
         while (to == from && neighbours.size() > 1) {
@@ -202,7 +211,7 @@ public final class WalkMachine
         if (copy.ttl() < 1 || copy.origin() == self || !seen.add(id(copy.search(), copy.ring()))) {
             return;
         }
-        // Later rings come by where earlier ones have been.
+        // Each ring is reported, because a later ring revisits the peers of the earlier ones.
         env.out(new OverlayOutput.Notify<>(new WalkEvent.Asked(copy.search())));
         int holder = surroundings.holder(copy.key());
         if (holder != NOBODY) {

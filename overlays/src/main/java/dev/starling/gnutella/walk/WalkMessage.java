@@ -1,38 +1,38 @@
 package dev.starling.gnutella.walk;
 
-/** What searchers send. */
+/** A message of a search. */
 public sealed interface WalkMessage {
-    /** Which search. */
+    /** Returns the id of the search. */
     long search();
 
     /**
-     * A walker takes a step.
+     * One step of a walker.
      *
-     * @param origin who searches
-     * @param steps how many it has taken, this one included
+     * @param origin the peer that started the search
+     * @param steps the number of steps taken, including this one
      */
     record Step(long search, int origin, long key, int walker, int steps) implements WalkMessage {}
 
-    /** Shall it go on? */
+    /** Asks the origin whether a walker should continue. */
     record Check(long search, int walker) implements WalkMessage {}
 
-    /** It shall, or not. */
+    /** The origin's response to a {@link Check}. */
     record Checked(long search, int walker, boolean wanted) implements WalkMessage {}
 
     /**
-     * A copy of a flood.
+     * A copy of a flooded query.
      *
-     * @param ring tells the floods of one search apart
-     * @param ttl links it may still cross, this one included
-     * @param hops links it has crossed when it arrives
+     * @param ring distinguishes the floods of one search
+     * @param ttl the number of links that the copy may still cross, including the current one
+     * @param hops the number of links that the copy has crossed on arrival
      */
     record Spread(long search, int origin, long key, int ring, int ttl, int hops) implements WalkMessage {}
 
     /**
-     * Here it is.
+     * Reports a hit to the origin.
      *
-     * @param holder who has it
-     * @param steps over how many links the question came
+     * @param holder the peer that holds the key
+     * @param steps the number of links that the query crossed
      */
     record Here(long search, int holder, int steps) implements WalkMessage {}
 }

@@ -1,16 +1,17 @@
 /**
- * Searching an unstructured network: by random walkers, by rings that grow, or by the flood that both are measured against
+ * Search in unstructured networks by random walks, by expanding rings, or by flooding, which is the baseline for both
  * (Lv, Cao, Cohen, Li, Shenker 2002).
  *
  * <pre>
- * WALK   k walkers, each at one peer at a time. Every few steps the peer asks the origin: go on? It says no once it has been
- *        found, or says nothing when it is gone; either ends the walker.
- * RING   a flood with TTL 1, then 2, then … until it is found.
- * FLOOD  to all neighbours, with duplicates suppressed, up to a TTL.
+ * WALK   k walkers, each at one peer at a time. Every few steps, that peer checks with the origin whether to continue.
+ *        The walker ends if the origin has its result or does not respond.
+ * RING   floods with TTL 1, 2, … until the key is found.
+ * FLOOD  one flood to all neighbours, limited by a TTL, with duplicates suppressed.
  * </pre>
  *
- * <p>Walkers may prefer neighbours of high capacity, and peers may know what their neighbours have, which is two parts of GIA
- * (Chawathe et al. 2003). Whoever has it tells the origin directly.
+ * <p>Two parts of GIA (Chawathe et al. 2003) are optional: walkers may prefer high-capacity neighbours, and peers may
+ * index the content of their neighbours (one-hop replication). A peer that finds the key responds directly to the
+ * origin.
  */
 @NullMarked
 package dev.starling.gnutella.walk;

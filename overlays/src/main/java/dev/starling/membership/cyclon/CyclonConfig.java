@@ -3,35 +3,35 @@ package dev.starling.membership.cyclon;
 import java.time.Duration;
 
 /**
- * Cyclon's sizes and times.
+ * The parameters of Cyclon.
  *
- * @param viewMax entries
- * @param shuffleLength entries that are exchanged, the own included
- * @param walk steps of a newcomer's walks
- * @param periodNs between exchanges
+ * @param viewMax the view size (the paper's cache size)
+ * @param shuffleLength the number of entries exchanged in a shuffle, including the initiator's own
+ * @param walk the length of the random walks that introduce a new peer
+ * @param periodNs the interval between shuffles
  */
 public record CyclonConfig(int viewMax, int shuffleLength, int walk, long periodNs) {
-    /** 20 entries, 8 exchanged every 10 s, walks of 5: the paper's sizes. */
+    /** The paper's sizes: a view of 20, a shuffle of 8 entries every 10 s, and walks of 5 steps. */
     public static final CyclonConfig DEFAULT =
             new CyclonConfig(20, 8, 5, Duration.ofSeconds(10).toNanos());
 
     public CyclonConfig {
         if (viewMax < 1 || shuffleLength < 1 || shuffleLength > viewMax) {
-            throw new IllegalArgumentException("Cyclon takes a view of 1 and exchanges from 1 entry to all, not "
-                    + viewMax + " and " + shuffleLength);
+            throw new IllegalArgumentException("Cyclon's shuffle length must be from 1 to the view size, but it is "
+                    + shuffleLength + " for a view of " + viewMax);
         }
         if (walk < 0 || periodNs < 1) {
             throw new IllegalArgumentException(
-                    "walks take 0 steps or more and periods go forward, not " + walk + " and " + periodNs);
+                    "walk must be at least 0 and periodNs at least 1, not " + walk + " and " + periodNs);
         }
     }
 
-    /** The same with other sizes. */
+    /** Returns a copy with the given view size and shuffle length. */
     public CyclonConfig sizes(int view, int exchanged) {
         return new CyclonConfig(view, exchanged, walk, periodNs);
     }
 
-    /** The same with another period. */
+    /** Returns a copy with the given shuffle interval. */
     public CyclonConfig period(Duration period) {
         return new CyclonConfig(viewMax, shuffleLength, walk, period.toNanos());
     }

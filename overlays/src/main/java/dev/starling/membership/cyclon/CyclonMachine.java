@@ -13,7 +13,7 @@ import dev.starling.membership.cyclon.CyclonMessage.Shuffle;
 import dev.starling.membership.cyclon.CyclonMessage.ShuffleReply;
 import dev.starling.membership.cyclon.CyclonMessage.Walk;
 
-/** A peer that exchanges a random view: see the package. */
+/** The state machine of a Cyclon peer. The package documentation describes the protocol. */
 public final class CyclonMachine
         implements Machine<
                 OverlayInput<CyclonMessage, MembershipCommand>, OverlayOutput<CyclonMessage, MembershipEvent>> {
@@ -24,34 +24,34 @@ public final class CyclonMachine
     private final int self;
     private final Entries view;
     private boolean member;
-    /** Through whom this peer joined, and would again. */
+    /** The peer through which this peer joined. It joins through it again if its view becomes empty. */
     private int contact = NOBODY;
 
     private long nextPeriodNs = Env.NEVER;
-    /** Whose answer is missing, and whom it was offered. */
+    /** The target of the shuffle that awaits a reply. {@link #offered} holds the entries that were sent to it. */
     private int asked = NOBODY;
 
     private int[] offered = NOTHING;
     private int rejected;
 
-    /** A peer that is no member yet. */
+    /** Creates a peer that has not joined yet. */
     public CyclonMachine(CyclonConfig config, int self) {
         this.config = config;
         this.self = self;
         view = new Entries(config.viewMax());
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** Whom this peer knows, copied. */
+    /** Returns a copy of the peers in the view. */
     public int[] known() {
         return view.peers();
     }
 
-    /** Whom this peer knows, to draw from: changes with them. */
+    /** Returns a live view from which random peers can be drawn. */
     public View view() {
         return random -> view.size() == 0 ? View.NOBODY : view.peer(random.nextInt(view.size()));
     }
@@ -100,7 +100,7 @@ public final class CyclonMachine
         }
     }
 
-    /** Nobody is told: entries that name this peer age and drop out. */
+    /** Leaves without notifying other peers. Their entries for this peer age and drop out. */
     private void leave(Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         while (view.size() > 0) {
             remove(0, false, env);
@@ -114,7 +114,8 @@ public final class CyclonMachine
             int from, CyclonMessage message, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         switch (message) {
             case Join join -> {
-                // As many walks as a view has places: each gives one entry away, and takes the newcomer for it.
+                // Start one walk per view slot. Each walk hands one entry to the new peer and replaces it with the new
+                // peer.
                 Walk walk = new Walk(from, config.walk());
                 for (int i = 0; i < config.viewMax(); i++) {
                     walk(walk, env);
@@ -175,7 +176,7 @@ public final class CyclonMachine
         }
         nextPeriodNs = env.nowNs() + config.periodNs();
         if (asked != NOBODY) {
-            // It left the view when it was asked; what it was offered stays.
+            // The target left the view when the shuffle began. The entries offered to it stay in the view.
             env.out(new OverlayOutput.Notify<>(new MembershipEvent.Down(asked, true)));
             asked = NOBODY;
         }
@@ -239,7 +240,7 @@ public final class CyclonMachine
         }
     }
 
-    /** Puts an entry into an empty place, or into that of one that was given away. */
+    /** Adds an entry to an empty slot, or in place of one of the entries that were sent. */
     private void learn(int peer, int age, int[] given, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         if (peer == self || view.indexOf(peer) >= 0) {
             return;

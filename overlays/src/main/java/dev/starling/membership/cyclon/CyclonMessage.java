@@ -1,34 +1,34 @@
 package dev.starling.membership.cyclon;
 
-/** What Cyclon's peers say. Arrays are owned by their message; nobody writes to them. */
+/** A message between Cyclon peers. A message owns its arrays, and they must not be modified. */
 public sealed interface CyclonMessage {
-    /** The sender wants to become a member. */
+    /** The sender's request to join. */
     record Join() implements CyclonMessage {}
 
     /**
-     * Finds a place for somebody, on a random walk.
+     * A random walk that introduces a new peer.
      *
-     * @param peer for whom
-     * @param ttl steps that are left
+     * @param peer the new peer
+     * @param ttl the number of remaining steps
      */
     record Walk(int peer, int ttl) implements CyclonMessage {}
 
     /**
-     * The end of a walk gives an entry whose place the newcomer has taken.
+     * An entry for a new peer's view, sent by the last peer of a walk, which has added the new peer to its own view.
      *
-     * @param peer whom it names
-     * @param age in periods
+     * @param peer the peer that the entry refers to
+     * @param age the age of the entry in periods
      */
     record Place(int peer, int age) implements CyclonMessage {}
 
     /**
-     * Offers entries in exchange for others.
+     * A shuffle request, which offers entries in exchange for others.
      *
-     * @param peers whom they name, the sender among them
-     * @param ages in periods, as many
+     * @param peers the peers of the entries, including the sender
+     * @param ages the age of each entry in periods
      */
     record Shuffle(int[] peers, int[] ages) implements CyclonMessage {}
 
-    /** The exchange. */
+    /** The entries returned in response to a shuffle. */
     record ShuffleReply(int[] peers, int[] ages) implements CyclonMessage {}
 }

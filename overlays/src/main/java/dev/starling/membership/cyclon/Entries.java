@@ -3,7 +3,7 @@ package dev.starling.membership.cyclon;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** Peers and how long ago each said that it lives: a view. */
+/** A Cyclon view: a bounded list of peers, each with the number of periods since that peer created the entry. */
 final class Entries {
     static final int NOBODY = -1;
 
@@ -55,21 +55,21 @@ final class Entries {
         ages[index] = age;
     }
 
-    /** Removes one; the last takes its place. */
+    /** Removes an entry and moves the last entry into its slot. */
     void removeAt(int index) {
         size--;
         peers[index] = peers[size];
         ages[index] = ages[size];
     }
 
-    /** A period later. */
+    /** Increments the age of every entry. */
     void grow() {
         for (int i = 0; i < size; i++) {
             ages[i] = Math.min(Integer.MAX_VALUE - 1, ages[i]) + 1;
         }
     }
 
-    /** Where the oldest is; the first of several. */
+    /** Returns the index of the oldest entry, or of the first one in a tie. */
     int oldest() {
         int oldest = 0;
         for (int i = 1; i < size; i++) {
@@ -80,7 +80,7 @@ final class Entries {
         return oldest;
     }
 
-    /** Brings so many at random to the front. */
+    /** Moves {@code count} randomly chosen entries to the front. */
     void drawToFront(int count, RandomGenerator random) {
         for (int i = 0; i < count; i++) {
             int drawn = i + random.nextInt(size - i);

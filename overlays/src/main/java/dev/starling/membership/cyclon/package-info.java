@@ -1,23 +1,25 @@
 /**
- * Cyclon (Voulgaris, Gavidia, van Steen 2005): everybody knows a few peers at random, and exchanges some of them with the
- * one it has known for longest.
+ * Cyclon (Voulgaris, Gavidia, van Steen 2005). Each peer has a small random view and periodically shuffles some entries
+ * with the peer of its oldest entry.
  *
  * <pre>
- *   period: everybody a period older
+ *   period: the age of every entry grows by one
  *           oldest entry Q leaves the view ── SHUFFLE: self (age 0), l − 1 others ──►  Q
- *           ◄── SHUFFLE_REPLY: up to l of Q's ──────────────────────────────────────
- *   both:   what came fills empty places, then those of what was sent; not oneself, not whom one knows
+ *           ◄── SHUFFLE_REPLY: up to l of Q's entries ──────────────────────────────
+ *   both:   received entries fill empty slots, then replace the entries sent; self and known peers are skipped
  *
- *   no answer: Q is gone already
- *   join: contact ── viewMax random walks ──► at each end one entry is given to the newcomer, who takes its place
+ *   no reply: Q has already been removed
+ *   join: contact ── viewMax random walks ──► the last peer of each walk hands one entry to the new peer
+ *                                             and replaces it with an entry for the new peer
  * </pre>
  *
- * <p>An exchange trades the entry for Q against one for the peer itself: links only change ends. So the number of entries
- * that name a peer hardly varies (a standard deviation below a random graph's), and clustering and path lengths are those of
- * a random graph. A dead peer grows oldest everywhere, is asked and drops out, at the latest after {@code viewMax} periods;
- * views shrink by those that died meanwhile, and fill again as exchanges bring whom they lack. A
- * peer that is asked is told as {@code Down}, not failed, since it leaves the view; when it has not answered until the next
- * period, it is told once more, failed.
+ * <p>A shuffle trades the entry for Q against an entry for the initiator, so it only reverses a link. The in-degree
+ * therefore varies little (its standard deviation is below that of a random graph), while clustering and path lengths
+ * match a random graph. The entry of a dead peer becomes the oldest in each view, is selected and drops out after at
+ * most {@code viewMax} periods. Views shrink by the peers that died, and later shuffles refill them.
+ *
+ * <p>The target of a shuffle is reported as {@code Down} without {@code failed}, because it leaves the view. If it has
+ * not replied by the next period, it is reported again as failed.
  */
 @NullMarked
 package dev.starling.membership.cyclon;

@@ -2,7 +2,7 @@ package dev.starling.membership.hyparview;
 
 import java.util.random.RandomGenerator;
 
-/** The links, and for how many periods nothing has come over each. */
+/** HyParView's active view: the linked peers, each with the number of periods since its last message. */
 final class ActiveView {
     static final int NOBODY = -1;
 
@@ -31,7 +31,7 @@ final class ActiveView {
         return indexOf(peer) >= 0;
     }
 
-    /** Where there is room. */
+    /** Adds a peer. The view must not be full. */
     void add(int peer) {
         peers[size] = peer;
         silent[size++] = 0;
@@ -54,14 +54,14 @@ final class ActiveView {
         }
     }
 
-    /** A period later. */
+    /** Increments the silent period count of every neighbour. */
     void age() {
         for (int i = 0; i < size; i++) {
             silent[i] = (byte) Math.min(Byte.MAX_VALUE, silent[i] + 1);
         }
     }
 
-    /** A neighbour that has been silent for longer than this; {@link #NOBODY}. */
+    /** Returns a neighbour that has been silent for more than the given number of periods, or {@link #NOBODY}. */
     int silentFor(int periods) {
         for (int i = 0; i < size; i++) {
             if (silent[i] > periods) {
@@ -71,7 +71,7 @@ final class ActiveView {
         return NOBODY;
     }
 
-    /** One of them at random, but neither of these two; {@link #NOBODY} where there is no other. */
+    /** Returns a random neighbour other than the two given peers, or {@link #NOBODY} if there is no such neighbour. */
     int draw(RandomGenerator random, int except, int orExcept) {
         int candidates = 0;
         for (int i = 0; i < size; i++) {

@@ -3,19 +3,21 @@ package dev.starling.membership.hyparview;
 import java.time.Duration;
 
 /**
- * HyParView's sizes and times.
+ * The parameters of HyParView.
  *
- * @param activeMax links; the paper has ⌈log10 N⌉ + 1
- * @param passiveMax peers in reserve; six times as many
- * @param activeWalk steps of a FORWARDJOIN and of a SHUFFLE (ARWL)
- * @param passiveWalk with so many steps left a FORWARDJOIN's peer goes into the reserve (PRWL)
- * @param shuffleActive links that a SHUFFLE offers
- * @param shufflePassive peers in reserve that a SHUFFLE offers
- * @param periodNs between shuffles, keep-alives and looks for what is missing
- * @param answerNs an unanswered JOIN or NEIGHBOR means unreachable after that
- * @param refreshNs on average between refreshes through a contact; {@link #NEVER}
- * @param silentPeriodsMax periods without a word after which a neighbour has failed; 0: no keep-alives are sent, links tell
- * @param replaceDisconnected whether whoever is told DISCONNECT looks for a replacement, and not only after a failure
+ * @param activeMax the size of the active view; the paper uses ⌈log10 N⌉ + 1
+ * @param passiveMax the size of the passive view; the paper uses six times the active size
+ * @param activeWalk the active random walk length (ARWL) of a FORWARDJOIN and a SHUFFLE
+ * @param passiveWalk the passive random walk length (PRWL): the TTL at which a FORWARDJOIN's peer is added to the
+ *     passive view
+ * @param shuffleActive the number of active peers that a SHUFFLE offers
+ * @param shufflePassive the number of passive peers that a SHUFFLE offers
+ * @param periodNs the interval between shuffles, keep-alives and attempts to fill the active view
+ * @param answerNs the timeout of a JOIN or NEIGHBOR request, after which the peer is considered unreachable
+ * @param refreshNs the mean interval between refreshes through a contact, or {@link #NEVER}
+ * @param silentPeriodsMax the number of silent periods after which a neighbour is considered failed; 0 disables
+ *     keep-alives and relies on the links to report failures
+ * @param replaceDisconnected whether a peer also looks for a replacement after a DISCONNECT, not only after a failure
  */
 public record HyParViewConfig(
         int activeMax,
@@ -29,10 +31,13 @@ public record HyParViewConfig(
         long refreshNs,
         int silentPeriodsMax,
         boolean replaceDisconnected) {
-    /** No refresh. */
+    /** The value of {@code refreshNs} that disables refreshes. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The paper's for 10,000 peers: 5 and 30, walks of 6 and 3, 3 and 4 offered; every 10 s, refreshed every 5 minutes. */
+    /**
+     * The paper's values for 10,000 peers: views of 5 and 30, walk lengths of 6 and 3, and shuffles of 3 active and 4
+     * passive peers. The period is 10 s and the refresh interval 5 minutes.
+     */
     public static final HyParViewConfig DEFAULT = new HyParViewConfig(
             5,
             30,
@@ -48,20 +53,24 @@ public record HyParViewConfig(
 
     public HyParViewConfig {
         if (activeMax < 2 || passiveMax < 1 || shuffleActive < 0 || shufflePassive < 0) {
-            throw new IllegalArgumentException("HyParView takes 2 links, a reserve of 1 and samples from 0 on, not "
-                    + activeMax + ", " + passiveMax + ", " + shuffleActive + " and " + shufflePassive);
+            throw new IllegalArgumentException(
+                    "HyParView needs an active view of at least 2, a passive view of at least 1"
+                            + " and shuffle sizes of at least 0, not " + activeMax + ", " + passiveMax + ", "
+                            + shuffleActive + " and " + shufflePassive);
         }
         if (activeWalk < 1 || passiveWalk < 0 || passiveWalk > activeWalk) {
-            throw new IllegalArgumentException("walks take 1 step or more, and the reserve is filled on the way: not "
-                    + activeWalk + " and " + passiveWalk);
+            throw new IllegalArgumentException(
+                    "activeWalk must be at least 1 and passiveWalk from 0 to activeWalk, not " + activeWalk + " and "
+                            + passiveWalk);
         }
         if (periodNs < 1 || answerNs < 1 || refreshNs < 1 || silentPeriodsMax < 0) {
-            throw new IllegalArgumentException("times go forward: periodNs " + periodNs + ", answerNs " + answerNs
-                    + ", refreshNs " + refreshNs + ", silentPeriodsMax " + silentPeriodsMax);
+            throw new IllegalArgumentException(
+                    "times must be positive, and silentPeriodsMax at least 0: periodNs " + periodNs + ", answerNs "
+                            + answerNs + ", refreshNs " + refreshNs + ", silentPeriodsMax " + silentPeriodsMax);
         }
     }
 
-    /** The same with other sizes. */
+    /** Returns a copy with the given view sizes. */
     public HyParViewConfig views(int active, int passive) {
         return new HyParViewConfig(
                 active,
@@ -77,7 +86,7 @@ public record HyParViewConfig(
                 replaceDisconnected);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with the given period, request timeout and refresh interval. */
     public HyParViewConfig times(long everyNs, long anAnswerNs, long aRefreshNs) {
         return new HyParViewConfig(
                 activeMax,
@@ -93,7 +102,7 @@ public record HyParViewConfig(
                 replaceDisconnected);
     }
 
-    /** The same with keep-alives, or with links that tell. */
+    /** Returns a copy with the given number of tolerated silent periods; 0 disables keep-alives. */
     public HyParViewConfig silentPeriodsMax(int periods) {
         return new HyParViewConfig(
                 activeMax,
@@ -109,7 +118,7 @@ public record HyParViewConfig(
                 replaceDisconnected);
     }
 
-    /** The same with or without replacement after a DISCONNECT. */
+    /** Returns a copy in which replacement after a DISCONNECT is on or off. */
     public HyParViewConfig replaceDisconnected(boolean replace) {
         return new HyParViewConfig(
                 activeMax,
@@ -125,7 +134,7 @@ public record HyParViewConfig(
                 replace);
     }
 
-    /** Peers that a SHUFFLE carries at most: the samples and its origin. */
+    /** Returns the maximum number of peers in a SHUFFLE: the two samples and the origin. */
     int shuffleMax() {
         return shuffleActive + shufflePassive + 1;
     }

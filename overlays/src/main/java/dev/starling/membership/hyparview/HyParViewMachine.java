@@ -17,7 +17,7 @@ import dev.starling.membership.hyparview.HyParViewMessage.Shuffle;
 import dev.starling.membership.hyparview.HyParViewMessage.ShuffleReply;
 import java.util.Arrays;
 
-/** A peer with a partial, symmetric view: see the package. */
+/** The state machine of a HyParView peer. The package documentation describes the protocol. */
 public final class HyParViewMachine
         implements Machine<
                 OverlayInput<HyParViewMessage, MembershipCommand>, OverlayOutput<HyParViewMessage, MembershipEvent>> {
@@ -35,22 +35,22 @@ public final class HyParViewMachine
     private final ActiveView active;
     private final PassiveView passive;
     private boolean member;
-    /** Who is asked for a link; until {@link #answerDueNs}. */
+    /** The peer to which a JOIN or NEIGHBOR request is pending. The request times out at {@link #answerDueNs}. */
     private int awaited = NOBODY;
 
     private boolean joining;
     private long answerDueNs = Env.NEVER;
     private long nextPeriodNs = Env.NEVER;
     private long nextRefreshNs = Env.NEVER;
-    /** What the last SHUFFLE offered: makes room first. */
+    /** The peers that the last SHUFFLE offered. They are evicted first when the reply arrives. */
     private int[] offered = NOTHING;
 
     private int rejected;
 
     /**
-     * A peer that is no member yet.
+     * Creates a peer that has not joined yet.
      *
-     * @param contacts peers that are likely to be members whenever one is needed: seeds
+     * @param contacts the bootstrap nodes, which are likely to be members whenever a contact is needed
      */
     public HyParViewMachine(HyParViewConfig config, int self, int... contacts) {
         this.config = config;
@@ -60,26 +60,26 @@ public final class HyParViewMachine
         passive = new PassiveView(config.passiveMax());
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** The links, copied. */
+    /** Returns a copy of the active view. */
     public int[] active() {
         int[] peers = new int[active.size()];
         Arrays.setAll(peers, active::at);
         return peers;
     }
 
-    /** The reserve, copied. */
+    /** Returns a copy of the passive view. */
     public int[] passive() {
         int[] peers = new int[passive.size()];
         Arrays.setAll(peers, passive::at);
         return peers;
     }
 
-    /** The links, to draw from: changes with them. */
+    /** Returns a live view from which random active peers can be drawn. */
     public View view() {
         return random -> active.draw(random, NOBODY, NOBODY);
     }
@@ -110,7 +110,7 @@ public final class HyParViewMachine
             }
             case OverlayInput.Tick<HyParViewMessage, MembershipCommand> in -> tick(env);
             case OverlayInput.LinkDown<HyParViewMessage, MembershipCommand> in -> failed(in.peer(), env);
-            // Links are made by NEIGHBOR alone.
+            // The protocol creates its own links, so this input is ignored.
             case OverlayInput.LinkUp<HyParViewMessage, MembershipCommand> in -> {}
         }
     }
@@ -139,7 +139,7 @@ public final class HyParViewMachine
         awaitNobody();
     }
 
-    /** What a peer says that is no member. */
+    /** Handles a message that arrives while this peer is not a member. */
     private void decline(
             int from, HyParViewMessage message, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         switch (message) {
@@ -179,7 +179,7 @@ public final class HyParViewMachine
                 }
             }
             case KeepAlive alive -> {
-                // While the answer is on its way, the other has the link and this peer has not.
+                // While the reply to a request is in flight, the remote peer has the link and this peer does not yet.
                 if (!active.contains(from) && from != awaited) {
                     send(from, MADE_ROOM, env);
                 }
@@ -236,7 +236,7 @@ public final class HyParViewMachine
             unlink(from, false, env);
             replace(env);
         } else if (!active.contains(from)) {
-            // It may come too late, or the slot may have been taken meanwhile.
+            // The reply may be late, or the slot may have been filled in the meantime.
             if (asked && (joinAnswered || !active.full())) {
                 link(from, env);
             } else {
@@ -272,7 +272,7 @@ public final class HyParViewMachine
         replace(env);
     }
 
-    /** Adds a neighbour, for whom another has to go where there is no room. */
+    /** Adds a peer to the active view. If the view is full, a random neighbour is dropped first. */
     private void link(int peer, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (active.contains(peer) || peer == self) {
             return;
@@ -297,7 +297,7 @@ public final class HyParViewMachine
         return linked;
     }
 
-    /** Puts a peer into the reserve. */
+    /** Adds a peer to the passive view. */
     private void keep(int peer, int[] givenAway, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (peer != self && peer >= 0 && !active.contains(peer)) {
             passive.add(peer, givenAway, env.random());
@@ -311,7 +311,10 @@ public final class HyParViewMachine
         }
     }
 
-    /** Asks one of the reserve for a link where a slot is free. Whoever has nobody left starts anew at a contact. */
+    /**
+     * Sends NEIGHBOR to a passive peer if an active slot is free. A peer without neighbours or candidates joins again
+     * through a contact.
+     */
     private void replace(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (!member || active.full() || awaited != NOBODY) {
             return;
@@ -344,7 +347,7 @@ public final class HyParViewMachine
         answerDueNs = Env.NEVER;
     }
 
-    /** A contact other than oneself at random. */
+    /** Returns a random contact, or {@link #NOBODY} if there are no contacts or the draw yields this peer. */
     private int contact(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (contacts.length == 0) {
             return NOBODY;
@@ -369,7 +372,7 @@ public final class HyParViewMachine
         }
     }
 
-    /** Has a contact look for a neighbour, as if this peer came anew. */
+    /** Asks a contact to find a new neighbour, as if this peer were joining again. */
     private void refresh(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         int contact = contact(env);
         if (contact != NOBODY) {
@@ -377,7 +380,7 @@ public final class HyParViewMachine
         }
     }
 
-    /** Spread out, so that contacts are not all asked at once. */
+    /** Schedules the next refresh with jitter, so that the contacts are not asked by all peers at once. */
     private void scheduleRefresh(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (config.refreshNs() != HyParViewConfig.NEVER) {
             nextRefreshNs =
@@ -412,7 +415,7 @@ public final class HyParViewMachine
         }
     }
 
-    /** Oneself, some of the links and some of the reserve. */
+    /** Returns the peers to offer in a SHUFFLE: this peer and samples of the active and passive views. */
     private int[] sample(int except, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         int[] peers = new int[config.shuffleMax()];
         peers[0] = self;

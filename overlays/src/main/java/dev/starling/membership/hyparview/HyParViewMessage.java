@@ -1,51 +1,51 @@
 package dev.starling.membership.hyparview;
 
-/** What HyParView's peers say. */
+/** A message between HyParView peers. */
 public sealed interface HyParViewMessage {
-    /** The sender wants to become a member. */
+    /** The sender's request to join. */
     record Join() implements HyParViewMessage {}
 
     /**
-     * Finds a neighbour for somebody, on a random walk.
+     * A random walk that finds a neighbour for a peer.
      *
-     * @param peer for whom
-     * @param ttl steps that are left
+     * @param peer the peer that needs a neighbour
+     * @param ttl the number of remaining steps
      */
     record ForwardJoin(int peer, int ttl) implements HyParViewMessage {}
 
     /**
-     * The sender wants a link.
+     * A request to be added to the receiver's active view.
      *
-     * @param high whether it is to be accepted even where there is no room
+     * @param high whether the request has high priority and must be accepted even if the view is full
      */
     record Neighbor(boolean high) implements HyParViewMessage {}
 
-    /** The answer to a JOIN or NEIGHBOR. */
+    /** The response to a JOIN or NEIGHBOR. */
     record NeighborReply(boolean accepted) implements HyParViewMessage {}
 
     /**
-     * The sender has removed the link.
+     * The sender has removed the receiver from its active view.
      *
-     * @param leaving whether it leaves for good
+     * @param leaving whether the sender is leaving permanently
      */
     record Disconnect(boolean leaving) implements HyParViewMessage {}
 
     /**
-     * Offers peers in exchange for others, on a random walk.
+     * A shuffle request, which travels on a random walk and offers peers in exchange for others.
      *
-     * @param origin who gets the answer
-     * @param ttl steps that are left
-     * @param peers owned by the message; nobody writes to it
+     * @param origin the peer that receives the reply
+     * @param ttl the number of remaining steps
+     * @param peers the offered peers; the message owns the array, and it must not be modified
      */
     record Shuffle(int origin, int ttl, int[] peers) implements HyParViewMessage {}
 
     /**
-     * The exchange.
+     * The response to a shuffle.
      *
-     * @param peers owned by the message; nobody writes to it
+     * @param peers the peers given in exchange; the message owns the array, and it must not be modified
      */
     record ShuffleReply(int[] peers) implements HyParViewMessage {}
 
-    /** The sender lives, and takes the receiver for a neighbour. */
+    /** A keep-alive, which also shows that the sender has the receiver in its active view. */
     record KeepAlive() implements HyParViewMessage {}
 }

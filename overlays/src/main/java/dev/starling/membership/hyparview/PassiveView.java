@@ -3,7 +3,7 @@ package dev.starling.membership.hyparview;
 import dev.starling.epidemic.Neighbours;
 import java.util.random.RandomGenerator;
 
-/** The reserve, and who of it has refused a link in this period. */
+/** HyParView's passive view, together with the peers that have refused a link in the current period. */
 final class PassiveView {
     static final int NOBODY = -1;
 
@@ -33,7 +33,7 @@ final class PassiveView {
         peers.remove(peer);
     }
 
-    /** Adds a peer, for whom one of those goes that were given away, or any. */
+    /** Adds a peer. If the view is full, one of the peers in {@code evictFirst} is evicted, or else a random peer. */
     void add(int peer, int[] givenAway, RandomGenerator random) {
         if (peers.contains(peer)) {
             return;
@@ -48,8 +48,9 @@ final class PassiveView {
     }
 
     /**
-     * Is not asked again in this period. Those who have left the reserve meanwhile make room: forgetting a refusal instead
-     * would have the same peers asked again and again, as fast as they answer.
+     * Records a refusal, so that the peer is not asked again in this period. A full refusal list drops only peers that
+     * have left the passive view. Dropping another refusal would make this peer ask the same peers repeatedly, as fast
+     * as they respond.
      */
     void refused(int peer) {
         if (refused.size() == max) {
@@ -62,14 +63,14 @@ final class PassiveView {
         refused.add(peer);
     }
 
-    /** A period later they may be asked again. */
+    /** Clears the refusals at the start of a new period. */
     void forgive() {
         if (refused.size() > 0) {
             refused = new Neighbours(max);
         }
     }
 
-    /** One at random that has not refused, {@link #NOBODY} where there is none. */
+    /** Returns a random peer that has not refused, or {@link #NOBODY} if there is no such peer. */
     int candidate(RandomGenerator random) {
         int size = peers.size();
         if (size == 0) {
@@ -85,7 +86,10 @@ final class PassiveView {
         return NOBODY;
     }
 
-    /** Puts up to so many at random into an array from a place on; the place behind the last. */
+    /**
+     * Copies up to {@code count} random peers into an array, starting at index {@code from}, and returns the index
+     * after the last one.
+     */
     int sample(int count, int[] into, int from, RandomGenerator random) {
         int left = Math.min(count, peers.size());
         int at = from;

@@ -1,36 +1,37 @@
 /**
- * HyParView (Leitão, Pereira, Rodrigues 2007): a few symmetric links, over which everything goes, and a larger reserve of
- * peers that replace broken ones.
+ * HyParView (Leitão, Pereira, Rodrigues 2007). A small active view of symmetric links carries all traffic, and a larger
+ * passive view supplies replacements for failed links.
  *
  * <pre>
  *                              NEIGHBOR accepted, JOIN, end of a FORWARDJOIN's walk
  *   passive view ────────────────────────────────────────────────────────────► active view
  *   (passiveMax)  ◄────────────────────────────────────────────────────────────  (activeMax)
- *        ▲              DISCONNECT: made room, or the other did
- *        │                                                     link down, silence ──► forgotten
- *        │ SHUFFLE: exchanged with the end of a random walk
+ *        ▲              DISCONNECT: either side dropped the link
+ *        │                                                     link down, silence ──► removed
+ *        │ SHUFFLE: exchanged with the last peer of a random walk
  *        ▼
- *   unreachable when asked ──► forgotten
+ *   unreachable when contacted ──► removed
  *
- *   an active slot is free:  NEIGHBOR to one of the reserve after the other, until one accepts
- *                            high priority (nobody else is left): accepted always; low: where there is room
+ *   an active slot is free:  NEIGHBOR to one passive peer after another, until one accepts
+ *                            high priority (the active view is empty): always accepted; low: only into a free slot
  * </pre>
  *
- * <p>A peer that is told DISCONNECT looks for a replacement <em>at once</em>. The paper's listing does not say so, and read
- * literally ({@code replaceDisconnected} off) it leaves some peers in cliques without a link to the rest: their views are
- * symmetric, and nothing looks wrong from inside.
+ * <p>A peer that receives DISCONNECT looks for a replacement <em>immediately</em>. The paper's pseudocode omits this
+ * step. Without it ({@code replaceDisconnected} off), some peers end up in cliques that have no link to the rest; their
+ * views are still symmetric, so the problem is not visible locally.
  *
- * <p>Beyond the paper:
+ * <p>Extensions to the paper:
  *
  * <ul>
- *   <li>Now and then a peer lets a contact start a FORWARDJOIN for it, as if it joined anew, and so trades one link for one
- *       to a random peer of the contact's component. Otherwise two halves that a partition made never merge: each repairs
- *       itself and forgets the other. So does, in each period, whoever has a slot that nobody of
- *       the reserve wanted.
- *   <li>The paper's links are TCP connections, which tell that they broke; that is {@code LinkDown} here. For links that do
- *       not tell there is a KEEPALIVE in each period; whoever is silent for {@code silentPeriodsMax} of them has failed. One
- *       from a peer that is no neighbour is answered with DISCONNECT, which mends links that exist on one side only.
- *   <li>DISCONNECT says whether its sender leaves for good and is no candidate any more.
+ *   <li>A peer occasionally asks a contact to start a FORWARDJOIN for it, as if it were joining again. This trades one
+ *       link for a link to a random peer in the contact's component. Otherwise the two sides of a partition would never
+ *       merge, because each side repairs itself and forgets the other. A peer also does this in every period while it
+ *       has a free slot that no passive peer has accepted.
+ *   <li>The paper's links are TCP connections, which report failures; {@code LinkDown} models this. For links that do
+ *       not report failures, peers send a KEEPALIVE in every period and consider a neighbour failed after
+ *       {@code silentPeriodsMax} silent periods. A KEEPALIVE from a non-neighbour is answered with DISCONNECT, which
+ *       repairs asymmetric links.
+ *   <li>DISCONNECT states whether its sender is leaving permanently and is therefore no longer a candidate.
  * </ul>
  */
 @NullMarked

@@ -6,16 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** A seed's list. */
+/** A seed's table of registered members and their leases. */
 final class Leases {
-    /** An entry. */
+    /** A member's lease, with the member's position in the sampling array. */
     private static final class Lease {
         int place;
         long untilNs;
     }
 
     private final int max;
-    /** The one that ends first comes first. */
+    /** The leases in order of expiry. */
     private final Map<Integer, Lease> leases = new LinkedHashMap<>(0);
 
     private int[] peers = {};
@@ -28,7 +28,7 @@ final class Leases {
         return leases.size();
     }
 
-    /** Whether there was room. */
+    /** Creates or renews a lease. Returns false if the table is full. */
     boolean renew(int peer, long untilNs) {
         Lease lease = leases.remove(peer);
         if (lease == null) {
@@ -48,20 +48,20 @@ final class Leases {
     void end(int peer) {
         Lease lease = leases.remove(peer);
         if (lease != null) {
-            // The last takes its place.
+            // Move the last peer into the freed position.
             int last = peers[leases.size()];
             peers[lease.place] = last;
             if (last != peer) {
                 Lease moved = leases.get(last);
                 if (moved == null) {
-                    throw new IllegalStateException("peer " + last + " has a place and no lease");
+                    throw new IllegalStateException("peer " + last + " is listed but has no lease");
                 }
                 moved.place = lease.place;
             }
         }
     }
 
-    /** Ends those that are over. */
+    /** Removes the expired leases. */
     void expire(long nowNs) {
         Iterator<Map.Entry<Integer, Lease>> oldest = leases.entrySet().iterator();
         while (oldest.hasNext()) {
@@ -74,14 +74,14 @@ final class Leases {
         }
     }
 
-    /** So many others at random, or all. */
+    /** Returns up to {@code count} random members other than {@code except}. */
     int[] sample(int count, int except, RandomGenerator random) {
         int size = leases.size();
         int[] drawn = new int[Math.min(count, size)];
         int at = 0;
         for (int i = 0; i < size && at < drawn.length; i++) {
             if (drawn.length < size) {
-                // Those drawn go to the front.
+                // A partial Fisher–Yates shuffle moves the drawn peers to the front.
                 int place = i + random.nextInt(size - i);
                 swap(i, place);
             }

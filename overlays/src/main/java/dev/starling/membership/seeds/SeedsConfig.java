@@ -3,16 +3,16 @@ package dev.starling.membership.seeds;
 import java.time.Duration;
 
 /**
- * Sizes and times of a list at seeds.
+ * The parameters of membership through seed nodes.
  *
- * @param viewMax entries of an answer
- * @param listMax entries of a seed's list; who comes later has to wait for a lease to end
- * @param seedsMax seeds that a peer asks
- * @param periodNs between registrations
- * @param leaseNs how long one holds: some periods, since messages get lost
+ * @param viewMax the maximum number of entries in a response
+ * @param listMax the capacity of a seed's list; further peers must wait for a lease to expire
+ * @param seedsMax the maximum number of seeds with which a peer registers
+ * @param periodNs the interval between registrations
+ * @param leaseNs the duration of a lease, which should span several periods to tolerate loss
  */
 public record SeedsConfig(int viewMax, int listMax, int seedsMax, long periodNs, long leaseNs) {
-    /** 20 of up to a million, 8 seeds; every 10 s, for 35 s. */
+    /** Views of 20, lists of about a million and 8 seeds; a 35 s lease is renewed every 10 s. */
     public static final SeedsConfig DEFAULT = new SeedsConfig(
             20,
             1 << 20,
@@ -22,18 +22,19 @@ public record SeedsConfig(int viewMax, int listMax, int seedsMax, long periodNs,
 
     public SeedsConfig {
         if (viewMax < 1 || listMax < 1 || seedsMax < 1 || periodNs < 1 || leaseNs < periodNs) {
-            throw new IllegalArgumentException("sizes start at 1 and a lease lasts a period or more: viewMax " + viewMax
+            throw new IllegalArgumentException("all values must be at least 1, and leaseNs at least periodNs: viewMax "
+                    + viewMax
                     + ", listMax " + listMax + ", seedsMax " + seedsMax + ", periodNs " + periodNs + ", leaseNs "
                     + leaseNs);
         }
     }
 
-    /** The same with answers of another size. */
+    /** Returns a copy with the given view size. */
     public SeedsConfig viewMax(int entries) {
         return new SeedsConfig(entries, listMax, seedsMax, periodNs, leaseNs);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with the given period and lease duration. */
     public SeedsConfig times(Duration period, Duration lease) {
         return new SeedsConfig(viewMax, listMax, seedsMax, period.toNanos(), lease.toNanos());
     }

@@ -13,7 +13,10 @@ import dev.starling.membership.seeds.SeedsMessage.Register;
 import dev.starling.membership.seeds.SeedsMessage.Unregister;
 import java.util.Arrays;
 
-/** A peer that learns of others from seeds, or a seed: see the package. Told to join through itself, it is a seed. */
+/**
+ * The state machine of a seed, or of a peer that discovers members through seeds. A peer that joins with itself as the
+ * contact becomes a seed. The package documentation describes the protocol.
+ */
 public final class SeedsMachine
         implements Machine<
                 OverlayInput<SeedsMessage, MembershipCommand>, OverlayOutput<SeedsMessage, MembershipEvent>> {
@@ -24,13 +27,13 @@ public final class SeedsMachine
     private final Neighbours seeds;
     private final Leases list;
     private boolean seed;
-    /** In the order of their numbers. */
+    /** The current view, sorted by peer number. */
     private int[] view = NOBODY;
 
     private long nextPeriodNs = Env.NEVER;
     private int rejected;
 
-    /** A peer that knows nobody yet. */
+    /** Creates a peer with an empty view. */
     public SeedsMachine(SeedsConfig config, int self) {
         this.config = config;
         this.self = self;
@@ -38,17 +41,17 @@ public final class SeedsMachine
         list = new Leases(config.listMax());
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** Whom this peer knows, copied; for a seed those registered. */
+    /** Returns a copy of the view. A seed's view is a sample of its registered members. */
     public int[] known() {
         return view.clone();
     }
 
-    /** Whom this peer knows, to draw from: changes with them. */
+    /** Returns a live view from which random peers can be drawn. */
     public View view() {
         return random -> view.length == 0 ? View.NOBODY : view[random.nextInt(view.length)];
     }
@@ -75,7 +78,7 @@ public final class SeedsMachine
                     period(env);
                 }
             }
-            // Leases tell who lives.
+            // Leases detect failures, so link changes are ignored.
             case OverlayInput.LinkUp<SeedsMessage, MembershipCommand> in -> {}
             case OverlayInput.LinkDown<SeedsMessage, MembershipCommand> in -> {}
         }
@@ -136,7 +139,7 @@ public final class SeedsMachine
         }
     }
 
-    /** Takes a new view; what differs from the one before is told. */
+    /** Replaces the view and emits an event for each peer that was removed or added. */
     private void become(int[] peers, Env<? super OverlayOutput<SeedsMessage, MembershipEvent>> env) {
         int[] next = Arrays.stream(peers)
                 .filter(peer -> peer >= 0 && peer != self)

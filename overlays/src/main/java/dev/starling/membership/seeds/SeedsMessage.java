@@ -1,17 +1,17 @@
 package dev.starling.membership.seeds;
 
-/** What seeds and their peers say. */
+/** A message between a peer and a seed. */
 public sealed interface SeedsMessage {
-    /** The sender is a member, for one lease from now on, and wants to know others. */
+    /** Registers the sender for one lease duration and requests a list of members. */
     record Register() implements SeedsMessage {}
 
-    /** The sender is a member no more. */
+    /** Ends the sender's registration. */
     record Unregister() implements SeedsMessage {}
 
     /**
-     * Members other than the receiver.
+     * A list of members other than the receiver.
      *
-     * @param peers owned by the message; nobody writes to it
+     * @param peers the members; the message owns the array, and it must not be modified
      */
     record Members(int[] peers) implements SeedsMessage {}
 }

@@ -1,15 +1,16 @@
 /**
- * Seed nodes: a few well-known peers keep a list of all, with leases, and everybody asks them again and again.
+ * Membership through seed (bootstrap) nodes. A few well-known peers hold a lease-based list of all members, and every
+ * member polls them periodically.
  *
  * <pre>
- *   peer ── REGISTER, every period ──►  seed:  lease renewed; without renewal the entry ends
+ *   peer ── REGISTER, every period ──►  seed:  renews the lease; an entry that is not renewed expires
  *        ◄── MEMBERS: all, or viewMax drawn at random ──
- *   view = the last answer
+ *   view = the last response
  * </pre>
  *
- * <p>With a {@code viewMax} as large as the group this is the full view that theories assume. It is the simplest membership,
- * and what it costs is what the others are there for: a seed's load grows with the group, by N answers of {@code viewMax}
- * entries a period, and without seeds nobody learns of anybody any more.
+ * <p>If {@code viewMax} is as large as the group, this yields the full view that theoretical models assume. It is the
+ * simplest membership protocol, and its drawbacks motivate the others: a seed's load grows with the group, to N
+ * responses of {@code viewMax} entries per period, and no peer discovers another once the seeds are down.
  */
 @NullMarked
 package dev.starling.membership.seeds;

@@ -8,19 +8,22 @@ import dev.starling.membership.swim.SwimMessage.Update;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** What one member believes of all, and the news that it spreads. */
+/**
+ * SWIM's dissemination component. It applies membership updates to the local member list, runs the suspicion timeouts,
+ * and queues updates for piggybacking.
+ */
 final class Beliefs {
     private final SwimConfig config;
     private final int self;
     final Members members;
     private final Updates updates;
-    /** The own one. */
+    /** The local member's incarnation number. */
     private long incarnation;
-    /** When the first suspicion is over. */
+    /** The time at which the earliest suspicion times out. */
     private long suspicionDueNs = Env.NEVER;
 
     int rejected;
-    /** How often this member had to say that it lives. */
+    /** The number of times that this member has refuted a suspicion or a report of its death. */
     int refuted;
 
     Beliefs(SwimConfig config, int self, int known) {
@@ -38,12 +41,12 @@ final class Beliefs {
         return incarnation;
     }
 
-    /** A life that begins now: nothing that was said of an earlier one holds. */
+    /** Raises the incarnation number on joining, which overrides all updates about an earlier run. */
     void born(long newIncarnation) {
         incarnation = Math.max(incarnation, newIncarnation);
     }
 
-    /** News for a message to a member. */
+    /** Returns the updates to piggyback on a message to the given member. */
     Update[] news(int to) {
         Update first = null;
         Member member = members.changed(to);
@@ -53,7 +56,10 @@ final class Beliefs {
         return updates.take(config.updatesMax(), config.transmissions(members.living()), first);
     }
 
-    /** The dead hear of their death whenever they are pinged: that is what for. */
+    /**
+     * Returns whether a message to the member must start with the update about that member. This applies to a suspect
+     * under the buddy system, and always to a dead member, which is pinged for this purpose.
+     */
     private boolean tellsFirst(Member member) {
         return member.status == Status.DEAD
                 || (member.status == Status.SUSPECT && config.lifeguard().buddy());
@@ -68,7 +74,7 @@ final class Beliefs {
         return new Update(member.peer, member.status, member.incarnation, by);
     }
 
-    /** All that is believed, for a newcomer. */
+    /** Returns the state of all known members, for a joining member. */
     Update[] all() {
         ArrayList<Update> all = new ArrayList<>(members.living());
         for (int peer = 0; peer < members.numbers(); peer++) {
@@ -112,7 +118,7 @@ final class Beliefs {
         }
     }
 
-    /** Only the member itself raises its incarnation. */
+    /** Refutes a suspicion or death of the local member. Only the member itself raises its incarnation. */
     private void refute(Update update) {
         if (update.status() != Status.ALIVE && update.incarnation() >= incarnation && update.by() != self) {
             incarnation = update.incarnation() + 1;
@@ -129,7 +135,7 @@ final class Beliefs {
             case SUSPECT -> before == Status.ALIVE ? update.incarnation() >= old : update.incarnation() > old;
             case DEAD -> before != Status.DEAD && update.incarnation() >= old;
         };
-        // A death is not undone by a later suspicion: only the member itself does that.
+        // A later suspicion does not revive a dead member; only an update from the member itself does.
         if (beats && !(before == Status.DEAD && update.status() == Status.SUSPECT)) {
             accept(update, env);
         } else if (update.status() == Status.SUSPECT && before == Status.SUSPECT && update.incarnation() == old) {
@@ -164,7 +170,10 @@ final class Beliefs {
         schedule();
     }
 
-    /** Somebody else suspects it too: the suspicion ends sooner, and the first few of these are passed on. */
+    /**
+     * Counts an independent confirmation of a suspicion. The first few confirmations shorten the timeout and are
+     * disseminated.
+     */
     private void confirm(Update update) {
         Member member = members.entry(update.member());
         int confirmations = member.suspectedBy.length;
@@ -176,7 +185,7 @@ final class Beliefs {
         }
     }
 
-    /** Nothing came from this member at all. */
+    /** Handles a failed probe by suspecting the member or, if suspicion is disabled, declaring it dead. */
     void failed(int peer, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         if (members.lives(peer)) {
             Status status = config.suspicion() ? Status.SUSPECT : Status.DEAD;
@@ -184,7 +193,7 @@ final class Beliefs {
         }
     }
 
-    /** Takes those for dead whose suspicion is over. */
+    /** Declares the suspects dead whose suspicion has timed out. */
     void expire(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         if (suspicionDueNs > env.nowNs()) {
             return;
@@ -196,7 +205,7 @@ final class Beliefs {
         }
     }
 
-    /** All suspicions last so much longer. */
+    /** Extends all suspicion timeouts by the given time. */
     void postpone(long ns) {
         for (Member member : members.suspects) {
             member.suspectedNs += ns;
@@ -205,12 +214,12 @@ final class Beliefs {
         schedule();
     }
 
-    /** The obituary that the own departure is for others. */
+    /** Returns the update that announces the local member's departure. */
     Update farewell() {
         return new Update(self, Status.DEAD, incarnation, self);
     }
 
-    /** One of the dead at random; null where there is none. */
+    /** Returns a random dead member, or null if no member is dead. */
     @Nullable
     Member dead(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         return members.dead.isEmpty() ? null : members.dead.get(env.random().nextInt(members.dead.size()));

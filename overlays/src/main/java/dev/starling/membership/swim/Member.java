@@ -4,14 +4,16 @@ import dev.starling.membership.swim.SwimMessage.Status;
 import dev.starling.membership.swim.SwimMessage.Update;
 import java.util.Arrays;
 
-/** What is believed of a member that is not simply alive from the start. */
+/** The state of a member that differs from the initial state (alive in incarnation 0). */
 final class Member {
     private static final int[] NOBODY = {};
 
     final int peer;
     Status status = Status.ALIVE;
     long incarnation;
-    /** While it is suspected: since when and until when, and who says so. */
+    /**
+     * The time at which the suspicion began. The next two fields hold its deadline and the members that reported it.
+     */
     long suspectedNs;
 
     long dueNs;

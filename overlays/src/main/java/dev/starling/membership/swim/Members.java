@@ -8,20 +8,23 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** All members, oneself included: those known from the start by their count, and what deviates from that one by one. */
+/**
+ * The list of all members, including the local one. The initial members are represented by their count, and only
+ * members that deviate from the initial state have an entry.
+ */
 final class Members {
     static final int NOBODY = -1;
-    /** Drawing at random finds somebody who lives within so many, unless hardly anybody does. */
+    /** The number of random draws to try. They find a live member unless almost all members are dead. */
     private static final int DRAWS = 64;
 
     private final int self;
-    /** Those below are alive in incarnation 0 unless {@link #changed} says otherwise. */
+    /** The number of initial members. Each is alive in incarnation 0 unless it has an entry in {@link #changed}. */
     private final int known;
 
     private final Map<Integer, Member> changed = new LinkedHashMap<>(0);
     final List<Member> suspects = new ArrayList<>(0);
     final List<Member> dead = new ArrayList<>(0);
-    /** Numbers of members are below this. */
+    /** The exclusive upper bound of the member numbers. */
     private int numbers;
 
     private int living;
@@ -34,7 +37,7 @@ final class Members {
         living = known + (self < known ? 0 : 1);
     }
 
-    /** How many are not dead, oneself included. */
+    /** Returns the number of members that are not dead, including the local one. */
     int living() {
         return living;
     }
@@ -47,7 +50,7 @@ final class Members {
         return peer < known || peer == self || changed.containsKey(peer);
     }
 
-    /** What is believed of a member; null where that is only that it is alive, or nothing. */
+    /** Returns the entry of a member, or null if the member is unknown or still in the initial state. */
     @Nullable
     Member changed(int peer) {
         return changed.get(peer);
@@ -67,7 +70,7 @@ final class Members {
         return isKnown(peer) && status(peer) != Status.DEAD;
     }
 
-    /** The entry of a member, made where there was none. */
+    /** Returns the entry of a member, creating it if necessary. */
     Member entry(int peer) {
         Member member = changed.get(peer);
         if (member == null) {
@@ -81,7 +84,7 @@ final class Members {
         return member;
     }
 
-    /** Keeps the lists right when a member's status changes. */
+    /** Updates the lists of suspects and dead members after a status change. */
     void moved(Member member, Status before) {
         if (before == member.status) {
             return;
@@ -100,7 +103,7 @@ final class Members {
         }
     }
 
-    /** Whose turn it is in a shuffled list: somebody else who lives; {@link #NOBODY} where nobody does. */
+    /** Returns the next live remote member in the round-robin order, or {@link #NOBODY} if there is no such member. */
     int next(RandomGenerator random) {
         for (int i = 0; i < 2 * numbers; i++) {
             int peer = turns.next(numbers, random);
@@ -111,7 +114,10 @@ final class Members {
         return NOBODY;
     }
 
-    /** Somebody else who lives; {@link #NOBODY} where hardly anybody does. */
+    /**
+     * Returns a random live remote member other than {@code except}, or {@link #NOBODY} if the draws find no such
+     * member.
+     */
     int draw(RandomGenerator random, int except) {
         for (int i = 0; i < DRAWS; i++) {
             int peer = random.nextInt(numbers);

@@ -1,13 +1,13 @@
 package dev.starling.membership.swim;
 
-/** The question that a member has out in this period. */
+/** The probe that is pending in the current protocol period. */
 final class Probe {
     final int target;
     final int number;
     final long timeoutNs;
-    /** Of the dead nothing is expected. */
+    /** Whether the target is a dead member, from which no response is expected. */
     final boolean revisit;
-    /** Whom the PING_REQ went to. */
+    /** The members to which PING_REQ was sent. */
     int[] helpers = {};
 
     boolean asked;

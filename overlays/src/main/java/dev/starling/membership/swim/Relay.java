@@ -1,12 +1,12 @@
 package dev.starling.membership.swim;
 
-/** A PING sent for somebody else. */
+/** A PING that this member has sent on behalf of another member, in response to a PING_REQ. */
 final class Relay {
     final int origin;
     final int originNumber;
     final int target;
     final int number;
-    /** When the origin hears that nothing came so far. */
+    /** The time at which a NACK is sent to the origin unless the target has responded. */
     long nackNs;
 
     final long endNs;

@@ -3,20 +3,21 @@ package dev.starling.membership.swim;
 import java.time.Duration;
 
 /**
- * SWIM's times and limits.
+ * The parameters of SWIM.
  *
  * @param periodNs the protocol period T′
- * @param timeoutNs for a direct answer; the rest of the period is for the indirect ones
- * @param helpers k, whom a PING_REQ goes to
- * @param roundRobin whether members are pinged in turn, in a new random order each time; otherwise at random
- * @param lambda news are sent λ·⌈ln(N + 1)⌉ times
- * @param updatesMax news in a message
- * @param queueMax news that wait to be sent; the most sent make room
- * @param membersMax numbers of members are below this
- * @param suspicion whether there is time to refute, or who does not answer is dead
- * @param suspicionFactor that time, in periods and multiples of max(1, log10 N)
- * @param revisitPeriods between pings to the dead; 0: never
- * @param lifeguard Lifeguard's part
+ * @param timeoutNs the timeout of a direct probe; the rest of the period is left for indirect probes
+ * @param helpers k, the number of members to which PING_REQ is sent
+ * @param roundRobin whether members are probed round-robin, in a new random order for each pass, instead of at random
+ * @param lambda the retransmission multiplier: an update is sent λ·⌈ln(N + 1)⌉ times
+ * @param updatesMax the maximum number of updates piggybacked on a message
+ * @param queueMax the maximum number of queued updates; the most often sent is evicted first
+ * @param membersMax the exclusive upper bound of member numbers
+ * @param suspicion whether an unresponsive member is first suspected and may refute that, instead of being declared
+ *     dead at once
+ * @param suspicionFactor the suspicion timeout in periods, before it is multiplied by max(1, log10 N)
+ * @param revisitPeriods the number of periods between pings to dead members; 0 disables them
+ * @param lifeguard the Lifeguard extensions
  */
 public record SwimConfig(
         long periodNs,
@@ -31,7 +32,10 @@ public record SwimConfig(
         int suspicionFactor,
         int revisitPeriods,
         Lifeguard lifeguard) {
-    /** As the paper has it, with the times of hashicorp/memberlist in a LAN: 1 s, 500 ms, 3 helpers, suspicions of 4. */
+    /**
+     * SWIM as in the paper, with the LAN defaults of hashicorp/memberlist: a period of 1 s, a timeout of 500 ms, 3
+     * helpers and a suspicion factor of 4.
+     */
     public static final SwimConfig DEFAULT = new SwimConfig(
             Duration.ofSeconds(1).toNanos(),
             Duration.ofMillis(500).toNanos(),
@@ -47,24 +51,25 @@ public record SwimConfig(
             Lifeguard.OFF);
 
     /**
-     * Lifeguard's three parts.
+     * The parameters of Lifeguard's three parts.
      *
-     * @param healthMax how bad the local health gets, by which its owner's times are stretched; 0: no local health
-     * @param confirmationsMax so many independent confirmations bring a suspicion down to its shortest time; 0: it is fixed
-     * @param suspicionStretch how much longer the longest time is
-     * @param buddy whether a suspect is told first
+     * @param healthMax the maximum local health score, which multiplies the member's period and timeout; 0 disables it
+     * @param confirmationsMax the number of independent confirmations that reduce the suspicion timeout to its minimum;
+     *     0 makes the timeout fixed
+     * @param suspicionStretch the ratio of the maximum suspicion timeout to the minimum
+     * @param buddy whether a message to a suspect carries the suspicion first
      */
     public record Lifeguard(int healthMax, int confirmationsMax, int suspicionStretch, boolean buddy) {
-        /** None of it. */
+        /** All parts disabled. */
         public static final Lifeguard OFF = new Lifeguard(0, 0, 1, false);
-        /** As the paper measures it: 8, 3 and 6. */
+        /** The values that the paper evaluates: 8, 3 and 6, with the buddy system. */
         public static final Lifeguard ON = new Lifeguard(8, 3, 6, true);
 
         public Lifeguard {
             if (healthMax < 0 || confirmationsMax < 0 || suspicionStretch < 1) {
                 throw new IllegalArgumentException(
-                        "Lifeguard's health and confirmations start at 0 and its stretch at 1, not " + healthMax + ", "
-                                + confirmationsMax + " and " + suspicionStretch);
+                        "healthMax and confirmationsMax must be at least 0 and suspicionStretch at least 1, not "
+                                + healthMax + ", " + confirmationsMax + " and " + suspicionStretch);
             }
         }
     }
@@ -72,19 +77,22 @@ public record SwimConfig(
     public SwimConfig {
         if (timeoutNs < 1 || periodNs <= timeoutNs) {
             throw new IllegalArgumentException(
-                    "a period is longer than the timeout within it, not " + periodNs + " and " + timeoutNs);
+                    "periodNs must be longer than timeoutNs, and both positive, not " + periodNs + " and " + timeoutNs);
         }
         if (helpers < 0 || lambda < 1 || suspicionFactor < 1 || revisitPeriods < 0) {
-            throw new IllegalArgumentException("helpers " + helpers + ", lambda " + lambda + ", suspicionFactor "
-                    + suspicionFactor + ", revisitPeriods " + revisitPeriods);
+            throw new IllegalArgumentException(
+                    "helpers and revisitPeriods must be at least 0, lambda and suspicionFactor at least 1:"
+                            + " helpers " + helpers + ", lambda " + lambda + ", suspicionFactor " + suspicionFactor
+                            + ", revisitPeriods " + revisitPeriods);
         }
         if (updatesMax < 1 || queueMax < updatesMax || membersMax < 2) {
             throw new IllegalArgumentException(
-                    "limits: updatesMax " + updatesMax + ", queueMax " + queueMax + ", membersMax " + membersMax);
+                    "updatesMax must be from 1 to queueMax, and membersMax at least 2: updatesMax " + updatesMax
+                            + ", queueMax " + queueMax + ", membersMax " + membersMax);
         }
     }
 
-    /** The same with other times. */
+    /** Returns a copy with the given protocol period and probe timeout. */
     public SwimConfig times(Duration period, Duration timeout) {
         return new SwimConfig(
                 period.toNanos(),
@@ -101,7 +109,7 @@ public record SwimConfig(
                 lifeguard);
     }
 
-    /** The same with other ways to ask. */
+    /** Returns a copy with the given number of helpers and probe order. */
     public SwimConfig probes(int helping, boolean inTurn) {
         return new SwimConfig(
                 periodNs,
@@ -118,7 +126,7 @@ public record SwimConfig(
                 lifeguard);
     }
 
-    /** The same with another way from silence to death. */
+    /** Returns a copy with the given suspicion parameters. */
     public SwimConfig suspicion(boolean suspect, int factor, Lifeguard guard) {
         return new SwimConfig(
                 periodNs,
@@ -135,7 +143,7 @@ public record SwimConfig(
                 guard);
     }
 
-    /** The same with another spread of news. */
+    /** Returns a copy with the given retransmission multiplier and number of updates per message. */
     public SwimConfig spread(int times, int aMessage) {
         return new SwimConfig(
                 periodNs,
@@ -152,12 +160,12 @@ public record SwimConfig(
                 lifeguard);
     }
 
-    /** How long a suspicion lasts among so many once it is confirmed. */
+    /** Returns the timeout of a fully confirmed suspicion in a group of the given size. */
     long suspicionMinNs(int members) {
         return (long) (suspicionFactor * Math.max(1, StrictMath.log10(members)) * periodNs);
     }
 
-    /** How long a suspicion lasts after so many confirmations. */
+    /** Returns the suspicion timeout after the given number of confirmations. */
     long suspicionNs(int members, int confirmations) {
         long min = suspicionMinNs(members);
         int needed = Math.min(lifeguard.confirmationsMax(), members - 2);
@@ -169,7 +177,7 @@ public record SwimConfig(
         return Math.max(min, (long) (max - share * (max - min)));
     }
 
-    /** How often news are sent among so many. */
+    /** Returns how often an update is sent in a group of the given size. */
     int transmissions(int members) {
         return lambda * (int) Math.ceil(StrictMath.log(members + 1.0));
     }

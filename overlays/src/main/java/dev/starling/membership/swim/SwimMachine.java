@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a group in which everybody knows all: see the package. */
+/** The state machine of a SWIM member. The package documentation describes the protocol. */
 public final class SwimMachine
         implements Machine<OverlayInput<SwimMessage, MembershipCommand>, OverlayOutput<SwimMessage, MembershipEvent>> {
     private static final int NOBODY = Members.NOBODY;
@@ -36,17 +36,17 @@ public final class SwimMachine
     private int numbers;
     private @Nullable Probe probe;
     private final List<Relay> relays = new ArrayList<>(0);
-    /** Lifeguard's: from 0, which is good. */
+    /** Lifeguard's local health score; 0 is healthy. */
     private int health;
 
     private int rejected;
 
     /**
-     * A member.
+     * Creates a peer.
      *
-     * @param known the peers 0 to {@code known} − 1 are members from the start; where this one is not among them, it is none
-     *     before it joins
-     * @param firstPeriodNs when its first period begins; members of a real group choose it at random
+     * @param known the number of initial members, which are the peers 0 to {@code known} − 1; any other peer must join
+     *     first
+     * @param firstPeriodNs the start time of the first period; in a real group each member chooses it at random
      */
     public SwimMachine(SwimConfig config, int self, int known, long firstPeriodNs) {
         this.config = config;
@@ -56,27 +56,27 @@ public final class SwimMachine
         nextPeriodNs = member ? firstPeriodNs : Env.NEVER;
     }
 
-    /** How many messages no honest member sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected + beliefs.rejected;
     }
 
-    /** How bad this member's own health is, from 0. */
+    /** Returns the local health score, where 0 is healthy and higher is worse. */
     public int health() {
         return health;
     }
 
-    /** Whether this peer is believed to be a member and not dead; the suspected are. */
+    /** Returns whether the peer is a known member that is alive or suspected. */
     public boolean believesAlive(int peer) {
         return beliefs.members.lives(peer);
     }
 
-    /** How many are believed to be members and not dead, oneself included. */
+    /** Returns the number of members that are alive or suspected, including this one. */
     public int living() {
         return beliefs.members.living();
     }
 
-    /** All others who are believed to live, to draw from: changes with them. */
+    /** Returns a live view from which random remote members that are not dead can be drawn. */
     public View view() {
         return random -> beliefs.members.draw(random, self);
     }
@@ -114,7 +114,7 @@ public final class SwimMachine
                     tick(env);
                 }
             }
-            // Datagrams: pings tell who lives.
+            // SWIM runs on datagrams and detects failures by probing, so link changes are ignored.
             case OverlayInput.LinkUp<SwimMessage, MembershipCommand> in -> {}
             case OverlayInput.LinkDown<SwimMessage, MembershipCommand> in -> {}
         }
@@ -132,7 +132,7 @@ public final class SwimMachine
         }
     }
 
-    /** Tells a few, who tell the others. */
+    /** Announces the departure to a few members, which disseminate it. */
     private void leave(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         Update[] farewell = {beliefs.farewell()};
         for (int i = 0; i < Math.max(1, config.helpers()); i++) {
@@ -184,7 +184,10 @@ public final class SwimMachine
         }
     }
 
-    /** Takes in what a message carries; whether that was within bounds. */
+    /**
+     * Applies the updates piggybacked on a message. Returns false if there are too many, in which case the message is
+     * rejected.
+     */
     private boolean news(Update[] updates, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         if (updates.length > config.updatesMax()) {
             rejected++;
@@ -193,7 +196,7 @@ public final class SwimMachine
         if (updates.length > 0) {
             int before = beliefs.refuted;
             beliefs.heardAll(updates, env);
-            // Whoever is suspected was too slow for somebody.
+            // Being suspected indicates that this member responded too slowly.
             worse(beliefs.refuted - before);
         }
         return true;
@@ -221,7 +224,7 @@ public final class SwimMachine
         }
         int number = ++numbers;
         long now = env.nowNs();
-        // Early enough for the origin's period, which is as long as this member's.
+        // The NACK must arrive within the origin's period, which is as long as this member's.
         long nackNs = config.lifeguard().healthMax() > 0 ? now + config.timeoutNs() * 4 / 5 : Env.NEVER;
         relays.add(new Relay(from, request.number(), request.target(), number, nackNs, now + config.periodNs()));
         send(request.target(), new Ping(number, beliefs.news(request.target())), env);
@@ -230,7 +233,7 @@ public final class SwimMachine
     private void tick(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         long late = env.nowNs() - deadlineNs();
         if (late > config.timeoutNs()) {
-            // This member did not run: what it missed says nothing about others.
+            // This member was paused, so missed responses are no evidence against other members.
             probe = null;
             beliefs.postpone(late);
         }
@@ -274,7 +277,7 @@ public final class SwimMachine
         out.helpers = Arrays.copyOf(helpers, count);
     }
 
-    /** The end of a period: who did not answer has failed, as far as this member can tell. */
+    /** Evaluates the probe at the end of a period. A target that has not responded is treated as failed. */
     private void judge(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         Probe out = probe;
         probe = null;
@@ -285,7 +288,7 @@ public final class SwimMachine
             health = Math.max(0, health - 1);
             return;
         }
-        // Helpers who say that they got nothing show that this member is reached.
+        // A NACK from a helper shows that this member is reachable.
         int missing = out.helpers.length - out.nacks;
         worse(out.helpers.length == 0 ? 1 : Math.max(0, missing));
         beliefs.failed(out.target, env);
@@ -301,7 +304,7 @@ public final class SwimMachine
         nextPeriodNs = Math.max(nextPeriodNs, now - config.periodNs()) + config.periodNs() * stretch;
         periods++;
         if (contact != NOBODY) {
-            // The answer was lost, or the contact is dead.
+            // The response to the join was lost, or the contact is dead.
             send(contact, new Join(beliefs.incarnation()), env);
         }
         Member dead = config.revisitPeriods() > 0 && periods % config.revisitPeriods() == 0 ? beliefs.dead(env) : null;

@@ -1,8 +1,8 @@
 package dev.starling.membership.swim;
 
-/** What SWIM's members say. Arrays are owned by their message; nobody writes to them. */
+/** A message between SWIM members. A message owns its arrays, and they must not be modified. */
 public sealed interface SwimMessage {
-    /** What is said of a member. */
+    /** The status of a member. */
     enum Status {
         ALIVE,
         SUSPECT,
@@ -10,28 +10,28 @@ public sealed interface SwimMessage {
     }
 
     /**
-     * News of a member.
+     * A membership update.
      *
-     * @param incarnation of the member, in which this was so
-     * @param by who says so at first: who suspects; for the dead the member itself where it left
+     * @param incarnation the incarnation of the member to which the status applies
+     * @param by the member that originated the update; a dead member that left voluntarily names itself
      */
     record Update(int member, Status status, long incarnation, int by) {}
 
-    /** Are you there? */
+    /** A direct probe. */
     record Ping(int number, Update[] updates) implements SwimMessage {}
 
-    /** The answer, perhaps through a helper. */
+    /** The response to a probe, sent directly or through a helper. */
     record Ack(int number, Update[] updates) implements SwimMessage {}
 
-    /** Ask this member for me. */
+    /** Asks a helper to probe the target on the sender's behalf. */
     record PingReq(int number, int target, Update[] updates) implements SwimMessage {}
 
-    /** A helper has heard nothing so far; but the helper itself is there. */
+    /** A helper's report that the target has not responded yet. It shows that the helper itself is reachable. */
     record Nack(int number) implements SwimMessage {}
 
-    /** The sender is a member from now on, and wants to know the others. */
+    /** Announces the sender as a member and requests the member list. */
     record Join(long incarnation) implements SwimMessage {}
 
-    /** All members that the sender knows. */
+    /** The sender's full member list. */
     record State(Update[] updates) implements SwimMessage {}
 }

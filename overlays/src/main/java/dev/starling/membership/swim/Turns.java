@@ -3,8 +3,9 @@ package dev.starling.membership.swim;
 import java.util.random.RandomGenerator;
 
 /**
- * Goes through 0 … n − 1 in a random order, then in another: a permutation that is computed instead of stored (six rounds of a
- * Feistel network over the next larger even number of bits; what is too large goes round again).
+ * The round-robin probe order: iterates over 0 … n − 1 in a random order, then in a new one. The permutation is
+ * computed instead of stored, by a six-round Feistel network over the next larger even number of bits, with cycle
+ * walking for results that are out of range.
  */
 final class Turns {
     private static final int ROUNDS = 6;
@@ -33,7 +34,7 @@ final class Turns {
         long right = number & mask;
         for (int round = 0; round < ROUNDS; round++) {
             long before = right;
-            // Far apart, or rounds would undo each other where there are few bits.
+            // The round keys must be far apart, or rounds would cancel each other when there are few bits.
             right = left ^ (mix(key + (round + 1) * 0x9e3779b97f4a7c15L + right * 0xd1342543de82ef95L) & mask);
             left = before;
         }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** News that wait to be sent, one of each member: those first that were sent least, and among those the oldest. */
+/**
+ * The queue of updates to piggyback, with at most one update per member. The least often sent update comes first, and
+ * among those the oldest.
+ */
 final class Updates {
     static final Update[] NONE = {};
 
@@ -33,7 +36,7 @@ final class Updates {
         return byMember.size();
     }
 
-    /** Adds news, in place of what was said of the same member before. */
+    /** Adds an update, replacing any earlier update about the same member. */
     void add(Update update) {
         Waiting before = byMember.get(update.member());
         if (before != null) {
@@ -46,7 +49,7 @@ final class Updates {
         put(fresh);
     }
 
-    /** The most sent makes room. */
+    /** Evicts the update that was sent most often. */
     private void drop() {
         for (int i = bySent.size() - 1; i >= 0; i--) {
             Waiting one = bySent.get(i).poll();
@@ -65,10 +68,10 @@ final class Updates {
     }
 
     /**
-     * News for one message.
+     * Returns the updates for one message and counts them as sent.
      *
-     * @param first what is told in any case, and before all others; null
-     * @param times how often each is sent
+     * @param first an update that is always included and comes first, or null
+     * @param times the number of transmissions after which an update leaves the queue
      */
     Update[] take(int count, int times, @Nullable Update first) {
         if (byMember.isEmpty()) {

@@ -2,13 +2,16 @@ package dev.starling.tree.plumtree;
 
 import dev.starling.tree.plumtree.PlumtreeMessage.Gossip;
 
-/** An item that has come. */
+/** A received item, stored to answer GRAFT requests and to optimize the tree. */
 final class Kept {
-    /** As it is passed on: its hops are one more than it had here. */
+    /** The message with which the item is forwarded. Its hop count is one more than the local one. */
     final Gossip copy;
-    /** Over how many links it came, or would have come by the branch that took the place of the one it came by. */
+    /**
+     * The number of links that the item crossed, or would have crossed on the path to which this peer has since
+     * switched.
+     */
     int hops;
-    /** The next one on that branch towards the source. */
+    /** The parent on that path, towards the source. */
     int from;
 
     Kept(Gossip copy, int from) {

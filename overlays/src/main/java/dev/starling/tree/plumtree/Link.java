@@ -1,10 +1,10 @@
 package dev.starling.tree.plumtree;
 
-/** A link to a neighbour. */
+/** The eager or lazy state of the link to a neighbour. */
 final class Link {
     final int peer;
     boolean eager = true;
-    /** How often either side has grafted it. */
+    /** The number of times that either side has grafted the link. */
     int grafts;
 
     Link(int peer) {

@@ -3,13 +3,13 @@ package dev.starling.tree.plumtree;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** An item that was announced and has not come. */
+/** An item that was announced by IHAVE and has not arrived. */
 final class Missing {
     final long id;
-    /** Who has announced it and was not asked yet, the first one first. */
+    /** The announcers that have not been sent a GRAFT yet, in the order of their announcements. */
     final ArrayDeque<Integer> announcers = new ArrayDeque<>(2);
 
-    /** Who has announced the shortest way, asked or not; null where nobody is there who has. */
+    /** The announcer with the fewest hops, whether or not it was sent a GRAFT, or null if it has disconnected. */
     @Nullable
     Integer shortest;
 

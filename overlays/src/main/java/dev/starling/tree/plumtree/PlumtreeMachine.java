@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A peer of an epidemic broadcast tree: see the package. */
+/** The state machine of a Plumtree peer. The package documentation describes the protocol. */
 public final class PlumtreeMachine
         implements Machine<OverlayInput<PlumtreeMessage, Publish>, OverlayOutput<PlumtreeMessage, Delivered>> {
     private static final int NOBODY = -1;
@@ -26,11 +26,14 @@ public final class PlumtreeMachine
     private final PlumtreeConfig config;
     private final List<Link> links;
     private final SeenIds seen;
-    /** The oldest first. */
+    /** The stored items, oldest first. */
     private final ArrayDeque<Kept> kept = new ArrayDeque<>(2);
 
     private final List<Missing> missing = new ArrayList<>(0);
-    /** What lazy neighbours are to be told, and by when. */
+    /**
+     * The ids of the next IHAVE batch for the lazy neighbours. The next two fields hold their hop counts and the
+     * batch's deadline.
+     */
     private long[] announcements = {};
 
     private int[] announcedHops = {};
@@ -38,7 +41,11 @@ public final class PlumtreeMachine
     private long announceNs = Env.NEVER;
     private int rejected;
 
-    /** @param neighbours the links that are up from the start, all eager */
+    /**
+     * Creates a peer.
+     *
+     * @param neighbours the peers whose links are up from the start; all begin as eager
+     */
     public PlumtreeMachine(PlumtreeConfig config, int... neighbours) {
         this.config = config;
         seen = new SeenIds(config.seenMax());
@@ -48,12 +55,12 @@ public final class PlumtreeMachine
         }
     }
 
-    /** How many messages no honest peer sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** Whether items are sent to this peer unasked. */
+    /** Returns whether the link to the peer is eager, so that items are pushed to it. */
     public boolean isEager(int peer) {
         Link link = find(peer);
         return link != null && link.eager;
@@ -151,7 +158,7 @@ public final class PlumtreeMachine
         }
     }
 
-    /** Delivers, sends over the eager links and notes it for the lazy ones. */
+    /** Delivers an item, pushes it on the eager links and queues its announcement for the lazy ones. */
     private void spread(Item item, int hops, int except, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         env.out(new OverlayOutput.Notify<>(new Delivered(item, hops)));
         Gossip copy = new Gossip(item, hops + 1);
@@ -167,7 +174,10 @@ public final class PlumtreeMachine
         note(copy, env);
     }
 
-    /** Also while all links are eager: a PRUNE may come before the batch goes. */
+    /**
+     * Adds an item to the IHAVE batch. This happens even while all links are eager, because a PRUNE may arrive before
+     * the batch is sent.
+     */
     private void note(Gossip copy, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (announcements.length == config.idsMax()) {
             announce(env);
@@ -216,8 +226,9 @@ public final class PlumtreeMachine
     }
 
     /**
-     * §3.8: a branch that is longer by the threshold than one that was announced is left for it. The paper does so when the
-     * item comes after the announcement; here also the other way round, since announcements wait for others.
+     * Switches to an announced path that is shorter by at least the threshold (§3.8 of the paper). The paper does this
+     * only if the item arrives after the announcement. This implementation also handles the reverse order, because
+     * batching delays announcements.
      */
     private void optimize(Link shorter, long id, int hops, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (config.thresholdHops() == PlumtreeConfig.NO_OPTIMIZATION) {
@@ -268,7 +279,7 @@ public final class PlumtreeMachine
                 ask(one, env);
             }
         }
-        // Nobody is left to ask: whoever announces it anew starts anew.
+        // Drop the items without remaining announcers. A new announcement starts the process again.
         missing.removeIf(one -> one.askNs == Env.NEVER);
     }
 

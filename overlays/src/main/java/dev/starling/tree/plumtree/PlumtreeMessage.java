@@ -2,35 +2,35 @@ package dev.starling.tree.plumtree;
 
 import dev.starling.epidemic.Item;
 
-/** What Plumtree's peers say. */
+/** A message between Plumtree peers. */
 public sealed interface PlumtreeMessage {
     /**
-     * The item itself.
+     * An item, sent by eager push or in response to a GRAFT.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the item has crossed on arrival
      */
     record Gossip(Item item, int hops) implements PlumtreeMessage {}
 
     /**
-     * Announces items over a lazy link.
+     * Announces items on a lazy link. The message owns its arrays, and they must not be modified.
      *
-     * @param ids owned by the message; nobody writes to it
-     * @param hops for each of them, how many links it would have crossed had it come this way; owned likewise
+     * @param ids the ids of the items
+     * @param hops for each item, the number of links that it would have crossed on this path
      */
     record IHave(long[] ids, int[] hops) implements PlumtreeMessage {}
 
     /**
-     * Makes the link eager, and asks for an item that was announced.
+     * Makes the link eager and requests an announced item.
      *
-     * @param wanted whether the item is to come; not where the link alone is (the paper's optimization)
-     * @param grafts how often this link has been grafted, this time included
+     * @param wanted whether the item should be sent; false if only the link changes, as in the paper's optimization
+     * @param grafts the number of times that the link has been grafted, including this time
      */
     record Graft(long id, boolean wanted, int grafts) implements PlumtreeMessage {}
 
     /**
-     * Makes the link lazy: the item came from elsewhere.
+     * Makes the link lazy, because the item arrived on another link.
      *
-     * @param grafts how often this link has been grafted, as the sender knows
+     * @param grafts the number of times that the link has been grafted, as known to the sender
      */
     record Prune(int grafts) implements PlumtreeMessage {}
 }

@@ -1,6 +1,6 @@
 /**
- * Plumtree, epidemic broadcast trees (Leitão, Pereira, Rodrigues 2007): a flood prunes itself into a tree, and announcements
- * over the links that were pruned mend it.
+ * Plumtree, or epidemic broadcast trees (Leitão, Pereira, Rodrigues 2007). A flood prunes itself into a spanning tree,
+ * and announcements over the pruned links repair that tree.
  *
  * <pre>
  *                     duplicate: PRUNE ──►
@@ -9,17 +9,17 @@
  *                     missing for too long: GRAFT ──►
  * </pre>
  *
- * <p>The first item costs a flood, d − 2 + 2/N copies too many a peer; each later one from the same source N − 1 copies.
- * An item that was announced and has not come within {@code graftAfterNs} is asked for, from one announcer after the other,
- * and the link by which it then comes is eager again.
+ * <p>The first item costs a flood, with d − 2 + 2/N redundant copies per peer. Each later item from the same source
+ * costs N − 1 copies. If an announced item does not arrive within {@code graftAfterNs}, the peer requests it from one
+ * announcer after another, and the link on which it arrives becomes eager again.
  *
- * <p>Two peers who send each other the item at the same moment both prune, and a link that was needed may be gone until the
- * next graft. A PRUNE that was on its way when its link was grafted anew would undo that: links count their grafts, and a
- * PRUNE of an earlier count is ignored.
+ * <p>If two peers send each other an item at the same time, both prune, and a necessary link may be lost until the next
+ * graft. A PRUNE that is in flight while its link is grafted would undo that graft. Links therefore count their grafts,
+ * and a PRUNE with an older count is ignored.
  *
- * <p>A branch that is longer by {@code thresholdHops} than one that is announced is left for that one (the paper's §3.8): GRAFT
- * to whoever announced it, PRUNE to the old parent. A threshold well below the overlay's diameter makes trees of several
- * sources flutter.
+ * <p>If a path is at least {@code thresholdHops} longer than an announced one, the peer switches (§3.8 of the paper):
+ * it sends GRAFT to the announcer and PRUNE to its old parent. With several sources, a threshold well below the
+ * overlay's diameter makes the tree unstable.
  */
 @NullMarked
 package dev.starling.tree.plumtree;

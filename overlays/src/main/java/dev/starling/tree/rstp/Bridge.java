@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A bridge's variables (802.1D-2004 §17.18), shared by its machines. */
+/** The per-bridge variables (802.1D-2004 §17.18), shared by the bridge's state machines. */
 final class Bridge {
     final RstpConfig config;
     final int self;
     final List<Port> ports;
-    /** Links whose learnt addresses are void, until that is told. */
+    /** The links whose learned addresses were flushed and have not been reported yet. */
     final List<Integer> flushed = new ArrayList<>(0);
 
     long nowNs;
@@ -45,7 +45,7 @@ final class Bridge {
         }
     }
 
-    /** Whether that was a link. */
+    /** Removes a link, and returns whether it existed. */
     boolean down(int link) {
         Port gone = find(link);
         if (gone == null) {
@@ -77,7 +77,7 @@ final class Bridge {
         return true;
     }
 
-    /** §17.20.3: every port that is not the root port is in step with the root's latest word. */
+    /** Returns whether every port except the root port is synchronized with the current root information (§17.20.3). */
     boolean allSynced() {
         for (Port port : ports) {
             if (!port.isSettled() || (port.role != Role.ROOT && !port.synced)) {
@@ -87,26 +87,26 @@ final class Bridge {
         return true;
     }
 
-    /** §17.20.10: no other port was the root port a short time ago. */
+    /** Returns whether no other port was recently the root port (§17.20.10). */
     boolean reRooted(Port port) {
         return allOthers(port, other -> over(other.rrWhileNs));
     }
 
-    /** §17.21.14. */
+    /** Sets {@code sync} on all ports (§17.21.14). */
     void setSyncTree() {
         for (Port port : ports) {
             port.sync = true;
         }
     }
 
-    /** §17.21.15. */
+    /** Sets {@code reRoot} on all ports (§17.21.15). */
     void setReRootTree() {
         for (Port port : ports) {
             port.reRoot = true;
         }
     }
 
-    /** §17.21.18. */
+    /** Sets {@code tcProp} on all ports except the given one (§17.21.18). */
     void setTcPropTree(Port but) {
         for (Port port : ports) {
             port.tcProp |= port != but;

@@ -3,16 +3,19 @@ package dev.starling.tree.rstp;
 import dev.starling.core.Env;
 import dev.starling.tree.rstp.RstpMessage.Role;
 
-/** A link's variables, by their names in 802.1D-2004 §17.19. A timer is the moment it runs out at; one that has run out is 0 in the standard. */
+/**
+ * The per-port variables, with their names from 802.1D-2004 §17.19. A timer is stored as its expiry time; an expired
+ * timer corresponds to the value 0 in the standard.
+ */
 final class Port {
-    /** Whose word {@link #portPriority} is. */
+    /** The origin of {@link #portPriority}. */
     enum InfoIs {
         MINE,
         AGED,
         RECEIVED
     }
 
-    /** §17.31, the topology change machine. */
+    /** The states of the Topology Change state machine (§17.31). */
     enum Change {
         INACTIVE,
         LEARNING,
@@ -48,11 +51,14 @@ final class Port {
     boolean rcvdTc;
     boolean tcProp;
 
-    /** While it runs a port is, or was lately, the root port: for ever while it is. */
+    /** The recent root timer. It never expires while the port is the root port. */
     long rrWhileNs;
-    /** Until a port may learn or forward that nobody agreed with; does not run while the port is blocked. */
+    /**
+     * The forward delay timer, after which a port without an agreement may learn or forward. It does not run while the
+     * port is blocked.
+     */
     long fdWhileNs;
-    /** While it runs a port is, or was lately, a backup. */
+    /** The recent backup timer, which runs after the port was a backup port. */
     long rbWhileNs;
 
     long rcvdInfoWhileNs = Env.NEVER;
@@ -62,7 +68,10 @@ final class Port {
     int txCount;
     long txCountDownNs;
 
-    /** What the other end has said that its role is, and how long that holds. Not of the standard: see the package. */
+    /**
+     * The role that the remote port last reported; the next field holds its expiry. The package documentation explains
+     * this extension to the standard.
+     */
     Role far = Role.DISABLED;
 
     long farUntilNs = Long.MIN_VALUE;
@@ -73,7 +82,7 @@ final class Port {
         this.designatedPriority = designatedPriority;
         portPriority = designatedPriority;
         rrWhileNs = nowNs;
-        // §17.29.1: what was said before the port was there has aged by then.
+        // Wait until any information from before the port existed has aged out (§17.29.1).
         fdWhileNs = nowNs + config.maxAgeNs();
         rbWhileNs = nowNs;
         edgeDelayWhileNs = nowNs + config.edgeDelayNs();
@@ -84,12 +93,12 @@ final class Port {
         return role == Role.ALTERNATE || role == Role.BACKUP;
     }
 
-    /** Whether the role is what was last selected for it, so that the role's machine may go on. */
+    /** Returns whether the port has its selected role and no pending update, so that role transitions may proceed. */
     boolean isSettled() {
         return selected && !updtInfo && role == selectedRole;
     }
 
-    /** Whether an item goes over it: somebody listens at the other end. */
+    /** Returns whether items are sent on this port, which requires that it forwards and that the other end listens. */
     boolean carries(long nowNs) {
         return forward && (role == Role.ROOT || operEdge || (far == Role.ROOT && farUntilNs > nowNs));
     }

@@ -5,15 +5,18 @@ import dev.starling.tree.rstp.Port.InfoIs;
 import dev.starling.tree.rstp.RstpMessage.Bpdu;
 import dev.starling.tree.rstp.RstpMessage.Role;
 
-/** 802.1D-2004 §17.27: what a port holds for true, and until when. */
+/**
+ * The Port Information state machine (802.1D-2004 §17.27), which records the information received on a port and ages it
+ * out.
+ */
 final class PortInformation {
     private static final int HELLOS_MISSED = 3;
 
     private PortInformation() {}
 
-    /** What has come, as §17.21.8 sorts it. */
+    /** Classifies a received BPDU as in §17.21.8 and records it. */
     static void received(Bridge bridge, Port port, Bpdu bpdu) {
-        // §17.23: whoever sends BPDUs is no end station.
+        // §17.23: a port that receives BPDUs is not an edge port.
         port.operEdge = false;
         port.edgeDelayWhileNs = bridge.nowNs + bridge.config.edgeDelayNs();
         port.far = bpdu.role();
@@ -27,12 +30,12 @@ final class PortInformation {
             } else if (order == 0) {
                 repeated(bridge, port, bpdu);
             } else if (bpdu.learning()) {
-                // §17.21.10: it does not hear this port, and would forward as well.
+                // §17.21.10: the remote port does not receive this port's BPDUs and would also forward.
                 port.disputed = true;
                 port.agreed = false;
             }
         } else if (order >= 0) {
-            // §17.21.9, agreement.
+            // §17.21.9: record the agreement.
             port.agreed = bpdu.agreement();
             port.proposing &= !bpdu.agreement();
             port.rcvdTc |= bpdu.topologyChange();
@@ -42,7 +45,7 @@ final class PortInformation {
     private static void superior(Bridge bridge, Port port, Bpdu bpdu) {
         port.agreed = false;
         port.proposing = false;
-        // §17.21.1: an agreement holds while the word does not get worse.
+        // §17.21.1: an agreement remains valid as long as the information does not get worse.
         port.agree &= port.infoIs == InfoIs.RECEIVED && bpdu.vector().compareTo(port.portPriority) <= 0;
         port.portPriority = bpdu.vector();
         port.infoIs = InfoIs.RECEIVED;
@@ -55,12 +58,12 @@ final class PortInformation {
         port.proposed |= bpdu.proposal();
         port.rcvdTc |= bpdu.topologyChange();
         port.portAgeNs = bpdu.ageNs();
-        // §17.21.23: a word that has passed too many bridges holds no longer.
+        // §17.21.23: information that has passed too many bridges expires immediately.
         boolean holds = bpdu.ageNs() + bridge.config.ageStepNs() <= bridge.config.maxAgeNs();
         port.rcvdInfoWhileNs = holds ? bridge.nowNs + HELLOS_MISSED * bridge.config.helloNs() : bridge.nowNs;
     }
 
-    /** One transition; whether there was one. */
+    /** Makes at most one transition, and returns whether it made one. */
     static boolean step(Bridge bridge, Port port) {
         if (port.infoIs == InfoIs.RECEIVED && bridge.over(port.rcvdInfoWhileNs) && !port.updtInfo) {
             port.infoIs = InfoIs.AGED;

@@ -1,12 +1,13 @@
 package dev.starling.tree.rstp;
 
 /**
- * Who is the root, how far it is, and who says so (802.1D-2004 §17.5). The smaller one, place by place, is the better one.
+ * A spanning tree priority vector (802.1D-2004 §17.5). Vectors are compared lexicographically, and the smaller one is
+ * better.
  *
- * @param root the root's number
- * @param cost from the designated bridge to it
- * @param bridge the designated bridge: who says it
- * @param port over which of its links it says so
+ * @param root the number of the root bridge
+ * @param cost the path cost from the designated bridge to the root
+ * @param bridge the designated bridge, which sends the vector
+ * @param port the designated port, on which it is sent
  */
 public record PriorityVector(int root, long cost, int bridge, int port) implements Comparable<PriorityVector> {
     @Override
@@ -25,7 +26,10 @@ public record PriorityVector(int root, long cost, int bridge, int port) implemen
         return compareTo(other) < 0;
     }
 
-    /** Whether both were said by the same bridge over the same link: the later one replaces the earlier one, be it worse. */
+    /**
+     * Returns whether both vectors come from the same bridge and port. If so, the later vector replaces the earlier one
+     * even if it is worse.
+     */
     boolean sameSpeaker(PriorityVector other) {
         return bridge == other.bridge && port == other.port;
     }

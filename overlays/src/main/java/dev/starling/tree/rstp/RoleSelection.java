@@ -4,11 +4,11 @@ import dev.starling.tree.rstp.Port.InfoIs;
 import dev.starling.tree.rstp.RstpMessage.Role;
 import org.jspecify.annotations.Nullable;
 
-/** 802.1D-2004 §17.28: the root, and the role of each port. */
+/** The Port Role Selection state machine (802.1D-2004 §17.28), which determines the root and the role of each port. */
 final class RoleSelection {
     private RoleSelection() {}
 
-    /** Selects anew where something asks for it; whether that was so. */
+    /** Selects the roles again if any port has {@code reselect} set, and returns whether it did. */
     static boolean step(Bridge bridge) {
         boolean asked = false;
         for (Port port : bridge.ports) {
@@ -21,7 +21,7 @@ final class RoleSelection {
         return asked;
     }
 
-    /** §17.21.25. */
+    /** Computes the root priority vector and the role of each port (§17.21.25). */
     static void select(Bridge bridge) {
         PriorityVector best = new PriorityVector(bridge.self, 0, bridge.self, 0);
         Port rootPort = null;
@@ -30,7 +30,7 @@ final class RoleSelection {
             if (port.infoIs == InfoIs.RECEIVED && heard.bridge() != bridge.self) {
                 PriorityVector path = new PriorityVector(
                         heard.root(), heard.cost() + bridge.config.linkCost(), heard.bridge(), heard.port());
-                // Of two links to the same port of the same bridge the one with the smaller number: §17.6.
+                // §17.6: of two links to the same port of the same bridge, the one with the lower number wins.
                 int order = path.compareTo(best);
                 if (order < 0 || (order == 0 && rootPort != null && port.link < rootPort.link)) {
                     best = path;

@@ -3,7 +3,10 @@ package dev.starling.tree.rstp;
 import dev.starling.core.Env;
 import dev.starling.tree.rstp.RstpMessage.Role;
 
-/** 802.1D-2004 §17.29: what a port does in its role. Each method makes one transition, and says whether there was one. */
+/**
+ * The Port Role Transitions state machine (802.1D-2004 §17.29). Each step makes at most one transition and returns
+ * whether it made one.
+ */
 final class RoleTransitions {
     private RoleTransitions() {}
 
@@ -24,11 +27,11 @@ final class RoleTransitions {
     }
 
     private static void enter(Bridge bridge, Port port) {
-        // Timers that a role holds begin to run when it ends.
+        // Timers that a role holds at their initial value start to run when the port leaves the role.
         if (port.role == Role.ROOT) {
             port.rrWhileNs = bridge.nowNs + bridge.config.forwardDelayNs();
         } else if (port.isBlocked()) {
-            // §17.20.5: among bridges that all are rapid a hello's time is the delay.
+            // §17.20.5: if all bridges run RSTP, the forward delay equals the hello time.
             port.fdWhileNs = bridge.nowNs + bridge.config.helloNs();
             port.rbWhileNs = port.role == Role.BACKUP ? bridge.nowNs + 2 * bridge.config.helloNs() : port.rbWhileNs;
         }
@@ -40,12 +43,15 @@ final class RoleTransitions {
             port.forward = false;
             port.rrWhileNs = bridge.nowNs;
             port.fdWhileNs = Env.NEVER;
-            // Not of the standard, see the package: whoever sends items here is told that nobody listens.
+            // An extension (see the package documentation): notify the neighbour that this port no longer accepts
+            // items.
             port.newInfo = true;
         }
     }
 
-    /** A proposal is answered when all other ports are in step: root, alternate and backup ports alike. */
+    /**
+     * Answers a proposal once all other ports are synchronized. This applies to root, alternate and backup ports alike.
+     */
     private static boolean agree(Bridge bridge, Port port) {
         if ((bridge.allSynced() && !port.agree) || (port.proposed && port.agree)) {
             port.proposed = false;
@@ -79,14 +85,14 @@ final class RoleTransitions {
         return false;
     }
 
-    /** From discarding to learning, from learning to forwarding. */
+    /** Advances a port from discarding to learning, or from learning to forwarding. */
     private static void advance(Bridge bridge, Port port) {
         if (port.learn) {
             port.forward = true;
             port.fdWhileNs = bridge.nowNs;
         } else {
             port.learn = true;
-            // §17.20.5: between bridges that all are rapid a hello's time is enough.
+            // §17.20.5: if all bridges run RSTP, the forward delay equals the hello time.
             port.fdWhileNs = bridge.nowNs + bridge.config.helloNs();
         }
     }

@@ -3,19 +3,22 @@ package dev.starling.tree.rstp;
 import java.time.Duration;
 
 /**
- * Times of 802.1D-2004 table 17-1, and limits.
+ * The timers of 802.1D-2004 table 17-1, and the limits of a bridge.
  *
- * @param helloNs between the hellos of each designated port; three that are missed end what was heard (§17.21.23)
- * @param maxAgeNs a root's word that is older is not believed; a new port that nobody agrees with waits as long
- * @param ageStepNs by how much the root's word ages at each bridge
- * @param forwardDelayNs how long a port counts as a recent root port after it has ceased to be one
- * @param edgeDelayNs after so long a silence a port that proposes is taken for an edge (§17.25), with {@code autoEdge}
- * @param autoEdge whether edges are found that way. Not by default: among peers silence means death
- * @param transmitHold BPDUs that a port sends in a second at most
- * @param linkCost of every link
- * @param hopsMax links that an item crosses at most
- * @param seenMax ids that are remembered to tell duplicates
- * @param portsMax links
+ * @param helloNs the hello time; received information expires after three missed hellos (§17.21.23)
+ * @param maxAgeNs the age beyond which root information is discarded; a new port without an agreement waits equally
+ *     long
+ * @param ageStepNs the amount by which each bridge increases the message age
+ * @param forwardDelayNs how long a former root port counts as a recent root port
+ * @param edgeDelayNs the silence after which a proposing port is considered an edge port (§17.25), if {@code autoEdge}
+ *     is set
+ * @param autoEdge whether edge ports are detected automatically; off by default, because a silent peer has usually
+ *     failed
+ * @param transmitHold the maximum number of BPDUs that a port sends per second
+ * @param linkCost the path cost of every link
+ * @param hopsMax the maximum number of links that an item crosses
+ * @param seenMax the number of ids remembered to detect duplicates
+ * @param portsMax the maximum number of links
  */
 public record RstpConfig(
         long helloNs,
@@ -29,18 +32,22 @@ public record RstpConfig(
         int hopsMax,
         int seenMax,
         int portsMax) {
-    /** 2 s, 20 s, 1 s, 15 s, 3 s, no edges by silence, 6 BPDUs; cost 1, 255 hops, 4096 ids, 1024 links. */
+    /**
+     * The defaults: hello time 2 s, max age 20 s, age step 1 s, forward delay 15 s, edge delay 3 s, no automatic edge
+     * detection, 6 BPDUs per second, link cost 1, 255 hops, 4096 ids and 1024 links.
+     */
     public static final RstpConfig DEFAULT =
             new RstpConfig(seconds(2), seconds(20), seconds(1), seconds(15), seconds(3), false, 6, 1, 255, 4096, 1024);
 
     public RstpConfig {
         if (helloNs < 1 || ageStepNs < 1 || ageStepNs >= maxAgeNs || forwardDelayNs < 0 || edgeDelayNs < 0) {
-            throw new IllegalArgumentException("times go forward, and a word lives for more than a bridge: helloNs "
+            throw new IllegalArgumentException("helloNs and ageStepNs must be positive, ageStepNs below maxAgeNs,"
+                    + " and the delays not negative: helloNs "
                     + helloNs + ", maxAgeNs " + maxAgeNs + ", ageStepNs " + ageStepNs + ", forwardDelayNs "
                     + forwardDelayNs + ", edgeDelayNs " + edgeDelayNs);
         }
         if (transmitHold < 1 || linkCost < 1 || hopsMax < 1 || seenMax < 1 || portsMax < 1) {
-            throw new IllegalArgumentException("costs and limits start at 1: transmitHold " + transmitHold
+            throw new IllegalArgumentException("costs and limits must be at least 1: transmitHold " + transmitHold
                     + ", linkCost " + linkCost + ", hopsMax " + hopsMax + ", seenMax " + seenMax + ", portsMax "
                     + portsMax);
         }
@@ -50,7 +57,7 @@ public record RstpConfig(
         return Duration.ofSeconds(seconds).toNanos();
     }
 
-    /** The same with another number of BPDUs a second. */
+    /** Returns a copy with the given limit of BPDUs per second. */
     public RstpConfig transmitHold(int bpdus) {
         return new RstpConfig(
                 helloNs,
@@ -66,7 +73,7 @@ public record RstpConfig(
                 portsMax);
     }
 
-    /** The same where a silent link is an edge or is not. */
+    /** Returns a copy with automatic edge detection on or off. */
     public RstpConfig autoEdge(boolean found) {
         return new RstpConfig(
                 helloNs,

@@ -2,20 +2,20 @@ package dev.starling.tree.rstp;
 
 import dev.starling.epidemic.Item;
 
-/** What a rapid bridge tells. */
+/** An event that an RSTP bridge reports. */
 public sealed interface RstpEvent {
-    /** An item has come here for the first time. */
+    /** An item has reached this bridge for the first time. */
     record Arrived(Item item, int hops) implements RstpEvent {}
 
     /**
-     * The tree looks different from here.
+     * The bridge's view of the tree has changed.
      *
-     * @param root whom the bridge believes to be the root
-     * @param parent the link of the root port; -1 where the bridge itself is the root
-     * @param carrying over how many links items go: they forward, and somebody listens at their other end
+     * @param root the bridge that it considers the root
+     * @param parent the link of the root port, or -1 if the bridge itself is the root
+     * @param carrying the number of links that carry items, because they forward and their other end listens
      */
     record Changed(int root, int parent, int carrying) implements RstpEvent {}
 
-    /** What was learnt about who is behind this link is void (§17.11). */
+    /** The addresses learned on this link must be flushed (§17.11). */
     record Flushed(int link) implements RstpEvent {}
 }

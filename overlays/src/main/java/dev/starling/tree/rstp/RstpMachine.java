@@ -16,11 +16,11 @@ import dev.starling.tree.rstp.RstpMessage.Role;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A rapid bridge: see the package. */
+/** The state machine of an RSTP bridge. The package documentation describes the protocol. */
 public final class RstpMachine
         implements Machine<OverlayInput<RstpMessage, Publish>, OverlayOutput<RstpMessage, RstpEvent>> {
     private static final long SECOND_NS = 1_000_000_000;
-    /** Transitions a port in one go; a bridge that needs more is broken. */
+    /** The maximum number of transitions per port for one input. Exceeding it indicates a bug. */
     private static final int TRANSITIONS_MAX = 1000;
 
     private final RstpConfig config;
@@ -32,20 +32,20 @@ public final class RstpMachine
     private int rejected;
 
     /**
-     * A bridge that believes to be the root.
+     * Creates a bridge that initially considers itself the root.
      *
-     * @param self its number, the same for all its neighbours: the smallest becomes the root
-     * @param neighbours the links that are up from the start
+     * @param self the bridge's number, which all neighbours must know it by; the lowest number becomes the root
+     * @param neighbours the peers whose links are up from the start
      */
     public RstpMachine(RstpConfig config, int self, int... neighbours) {
         this(config, self, neighbours, new int[0]);
     }
 
     /**
-     * A bridge, some of whose links have no bridge at their other end.
+     * Creates a bridge with edge ports, which have no bridge at their other end.
      *
-     * @param links that are up from the start
-     * @param edges those of them, and of later ones, that lead to nobody else: they forward at once (AdminEdge, §17.13.1)
+     * @param links the links that are up from the start
+     * @param edges the initial or later links that are edge ports and forward immediately (AdminEdge, §17.13.1)
      */
     public RstpMachine(RstpConfig config, int self, int[] links, int[] edges) {
         this.config = config;
@@ -57,23 +57,23 @@ public final class RstpMachine
         }
     }
 
-    /** How many messages no honest bridge sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** Whom this bridge believes to be the root. */
+    /** Returns the bridge that this bridge considers the root. */
     public int root() {
         return bridge.rootPriority.root();
     }
 
-    /** The role of a link; {@link Role#DISABLED} where there is none. */
+    /** Returns the role of a link, or {@link Role#DISABLED} if there is no such link. */
     public Role role(int link) {
         Port port = bridge.find(link);
         return port == null ? Role.DISABLED : port.role;
     }
 
-    /** Whether a link forwards. */
+    /** Returns whether a link is in the forwarding state. */
     public boolean forwards(int link) {
         Port port = bridge.find(link);
         return port != null && port.forward;
@@ -99,7 +99,9 @@ public final class RstpMachine
         return deadline;
     }
 
-    /** A timer that has run out has been looked at. */
+    /**
+     * Returns a timer's deadline, or {@link Env#NEVER} if the timer has expired and was therefore already processed.
+     */
     private long later(long timerNs) {
         return bridge.over(timerNs) ? Env.NEVER : timerNs;
     }
@@ -140,7 +142,7 @@ public final class RstpMachine
         switch (message) {
             case Bpdu bpdu -> {
                 PriorityVector vector = bpdu.vector();
-                // Nobody follows a root that is worse than itself.
+                // No bridge accepts a root that is worse than itself.
                 boolean honest = vector.root() <= vector.bridge() && vector.cost() >= 0 && bpdu.ageNs() >= 0;
                 if (!honest || bpdu.role() == Role.DISABLED) {
                     rejected++;
@@ -152,7 +154,7 @@ public final class RstpMachine
                 if (frame.hops() < 1) {
                     rejected++;
                 } else if (!port.forward) {
-                    // The sender has not heard that nobody listens here.
+                    // The sender has missed that this port is blocked, so announce it again.
                     port.newInfo |= port.isBlocked();
                 } else if (seen.add(frame.item().id())) {
                     forward(frame.item(), frame.hops(), port, env);
@@ -161,7 +163,7 @@ public final class RstpMachine
         }
     }
 
-    /** Runs all machines until none has anything to do (§17.15). */
+    /** Runs all state machines until none has a transition left (§17.15). */
     private void settle() {
         int left = TRANSITIONS_MAX * (bridge.ports.size() + 1);
         boolean again = true;
@@ -174,12 +176,12 @@ public final class RstpMachine
                 again |= TopologyChange.step(bridge, port);
             }
             if (--left < 0) {
-                throw new IllegalStateException("the bridge " + bridge.self + " does not come to rest");
+                throw new IllegalStateException("the bridge " + bridge.self + " does not reach a stable state");
             }
         }
     }
 
-    /** §17.25, bridge detection. */
+    /** Runs the Bridge Detection state machine (§17.25), and returns whether the port became an edge port. */
     private boolean edge(Port port) {
         boolean silent = config.autoEdge() && port.proposing && bridge.over(port.edgeDelayWhileNs);
         boolean found = silent && !port.operEdge;
@@ -187,11 +189,11 @@ public final class RstpMachine
         return found;
     }
 
-    /** §17.26. */
+    /** Runs the Port Transmit state machine (§17.26). */
     private void transmit(Env<? super OverlayOutput<RstpMessage, RstpEvent>> env) {
         for (Port port : bridge.ports) {
             if (bridge.over(port.helloWhenNs)) {
-                // The standard's root ports are silent but for topology changes: see the package.
+                // In the standard, root ports send only on topology changes; see the package documentation.
                 port.newInfo |= port.role == Role.DESIGNATED || port.role == Role.ROOT;
                 port.helloWhenNs = bridge.nowNs + config.helloNs();
             }
@@ -210,7 +212,7 @@ public final class RstpMachine
         }
     }
 
-    /** §17.21.20. */
+    /** Builds the BPDU for a port (§17.21.20). */
     private Bpdu bpdu(Port port) {
         return new Bpdu(
                 port.designatedPriority,

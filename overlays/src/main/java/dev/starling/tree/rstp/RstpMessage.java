@@ -2,33 +2,33 @@ package dev.starling.tree.rstp;
 
 import dev.starling.epidemic.Item;
 
-/** What rapid bridges send each other. */
+/** A message between RSTP bridges. */
 public sealed interface RstpMessage {
     /** A port's role (802.1D-2004 §17.3.1). */
     enum Role {
-        /** Nothing is decided yet, or the link is down. */
+        /** No role has been selected yet, or the link is down. */
         DISABLED,
-        /** Towards the root. */
+        /** The port with the best path to the root. */
         ROOT,
-        /** Away from the root: what this bridge offers here is the best. */
+        /** A port that leads away from the root, because this bridge has the better vector on its link. */
         DESIGNATED,
-        /** Another way to the root, blocked until the first one fails. */
+        /** A port with an alternative path to the root. It is blocked until the root port fails. */
         ALTERNATE,
-        /** Another link to where this bridge itself is designated, blocked. */
+        /** A blocked port on a link for which another port of this bridge is designated. */
         BACKUP
     }
 
     /**
-     * An RST BPDU (§9.3.3), without the times that all bridges of an overlay have in their configuration.
+     * An RST BPDU (§9.3.3). It omits the timer values, which all bridges of an overlay take from their configuration.
      *
-     * @param vector what the sender has to offer
-     * @param ageNs how old the root's word is, a second for each bridge that it has passed
-     * @param role of the sender's port
-     * @param proposal a designated port would like to forward
-     * @param agreement the sender has synchronised its other ports: the receiver may forward
-     * @param learning the sender's port learns, or does more
-     * @param forwarding the sender's port forwards
-     * @param topologyChange what was learnt about addresses elsewhere may be wrong by now
+     * @param vector the sender's designated priority vector
+     * @param ageNs the message age, which grows by a second at each bridge
+     * @param role the role of the sender's port
+     * @param proposal whether the sender's designated port proposes to forward
+     * @param agreement whether the sender has synchronized its other ports, so that the receiver may forward
+     * @param learning whether the sender's port is learning or forwarding
+     * @param forwarding whether the sender's port is forwarding
+     * @param topologyChange whether addresses learned elsewhere may now be stale
      */
     record Bpdu(
             PriorityVector vector,
@@ -42,9 +42,9 @@ public sealed interface RstpMessage {
             implements RstpMessage {}
 
     /**
-     * An item on its way along the tree.
+     * An item that is being forwarded along the tree.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the item has crossed on arrival
      */
     record Frame(Item item, int hops) implements RstpMessage {}
 }

@@ -3,13 +3,16 @@ package dev.starling.tree.rstp;
 import dev.starling.tree.rstp.Port.Change;
 import dev.starling.tree.rstp.RstpMessage.Role;
 
-/** 802.1D-2004 §17.31: who begins to forward may make known addresses wrong, and that goes along the tree. */
+/**
+ * The Topology Change state machine (802.1D-2004 §17.31). A port that starts to forward may invalidate learned
+ * addresses, so the change is propagated along the tree.
+ */
 final class TopologyChange {
     private static final long SECOND_NS = 1_000_000_000;
 
     private TopologyChange() {}
 
-    /** One transition; whether there was one. */
+    /** Makes at most one transition, and returns whether it made one. */
     static boolean step(Bridge bridge, Port port) {
         boolean active = (port.role == Role.ROOT || port.role == Role.DESIGNATED) && !port.operEdge;
         switch (port.change) {
@@ -60,7 +63,7 @@ final class TopologyChange {
         port.tcProp = false;
     }
 
-    /** §17.21.7. */
+    /** Starts the topology change timer unless it is running (§17.21.7). */
     private static void start(Bridge bridge, Port port) {
         if (bridge.over(port.tcWhileNs)) {
             port.tcWhileNs = bridge.nowNs + bridge.config.helloNs() + SECOND_NS;

@@ -4,9 +4,9 @@ import dev.starling.core.Env;
 import dev.starling.tree.stp.SpanningTreeMessage.Hello;
 import org.jspecify.annotations.Nullable;
 
-/** A link, as its bridge sees it. */
+/** A bridge's state for one link. */
 final class Port {
-    /** 802.1D-1998 §8.4. */
+    /** The role of a port (802.1D-1998 §8.4). */
     enum Role {
         ROOT,
         DESIGNATED,
@@ -15,16 +15,16 @@ final class Port {
 
     final int peer;
     Role role = Role.BLOCKED;
-    /** The neighbour's vector while it holds. */
+    /** The neighbour's last hello, or null once it has expired. */
     @Nullable
     Hello heard;
 
     long heardUntilNs = Env.NEVER;
-    /** When it begins to forward; {@link Env#NEVER} while it is blocked or does already. */
+    /** The time at which the port starts to forward, or {@link Env#NEVER} if it is blocked or already forwarding. */
     long forwardsFromNs = Env.NEVER;
 
     boolean forwarding;
-    /** Until when the neighbour is taken for a child, from its own word. */
+    /** The time until which the neighbour counts as a child, based on its own announcement. */
     long childUntilNs = Long.MIN_VALUE;
 
     Port(int peer) {

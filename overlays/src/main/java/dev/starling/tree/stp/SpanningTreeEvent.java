@@ -2,17 +2,17 @@ package dev.starling.tree.stp;
 
 import dev.starling.epidemic.Item;
 
-/** What a bridge tells. */
+/** An event that an STP bridge reports. */
 public sealed interface SpanningTreeEvent {
-    /** An item has come here for the first time. */
+    /** An item has reached this bridge for the first time. */
     record Arrived(Item item, int hops) implements SpanningTreeEvent {}
 
     /**
-     * The tree looks different from here, or a link has begun to forward.
+     * The bridge's view of the tree has changed, or a link has started to forward.
      *
-     * @param root whom the bridge believes to be the root
-     * @param parent the peer beyond the root port; the bridge itself where it is the root
-     * @param forwarding how many links forward
+     * @param root the bridge that it considers the root
+     * @param parent the peer on the root port, or the bridge itself if it is the root
+     * @param forwarding the number of forwarding links
      */
     record Changed(int root, int parent, int forwarding) implements SpanningTreeEvent {}
 }

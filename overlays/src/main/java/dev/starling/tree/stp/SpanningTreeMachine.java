@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A bridge: see the package. */
+/** The state machine of an STP bridge. The package documentation describes the protocol. */
 public final class SpanningTreeMachine
         implements Machine<
                 OverlayInput<SpanningTreeMessage, Publish>, OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> {
@@ -32,10 +32,10 @@ public final class SpanningTreeMachine
     private int rejected;
 
     /**
-     * A bridge that believes to be the root.
+     * Creates a bridge that initially considers itself the root.
      *
-     * @param self its number, the same for all its neighbours: the smallest becomes the root
-     * @param neighbours the links that are up from the start
+     * @param self the bridge's number, which all neighbours must know it by; the lowest number becomes the root
+     * @param neighbours the peers whose links are up from the start
      */
     public SpanningTreeMachine(SpanningTreeConfig config, int self, int... neighbours) {
         this.config = config;
@@ -50,12 +50,12 @@ public final class SpanningTreeMachine
         }
     }
 
-    /** How many messages no honest bridge sends have come. */
+    /** Returns the number of invalid messages received. */
     public int rejected() {
         return rejected;
     }
 
-    /** Whom this bridge believes to be the root. */
+    /** Returns the bridge that this bridge considers the root. */
     public int root() {
         return root;
     }
@@ -140,23 +140,23 @@ public final class SpanningTreeMachine
         port.heardUntilNs = env.nowNs() + config.maxAgeNs() - hello.ageNs();
         boolean changed = choose(env);
         if (port == rootPort) {
-            // §8.6.4: what the root says is passed on when it comes.
+            // §8.6.4: relay the root's hello when it arrives.
             env.out(new OverlayOutput.Send<>(port.peer, new Child(true)));
             tellAll(env);
         } else if (changed || (port.role == Role.DESIGNATED && !hello.betterThan(vector(env.nowNs())))) {
-            // §8.6.1.3.3: who knows less is told at once.
+            // §8.6.1.3.3: reply to inferior information immediately.
             tell(port, env);
         }
     }
 
-    /** What this bridge would say. */
+    /** Returns the hello that this bridge would send now. */
     private Hello vector(long nowNs) {
-        // §8.6.1.3.1: as old as it was when it came, and as long as it has been here.
+        // §8.6.1.3.1: the message age is the age on arrival plus the time spent at this bridge.
         long age = rootPort == null ? 0 : config.maxAgeNs() - (rootPort.heardUntilNs - nowNs) + config.ageStepNs();
         return new Hello(root, cost, self, age);
     }
 
-    /** §8.6.8 and §8.6.10: the root, the root port, and each port's role. Whether anything is different. */
+    /** Selects the root, the root port and each port's role (§8.6.8 and §8.6.10). Returns whether anything changed. */
     private boolean choose(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
         Port best = null;
         Hello bestOffer = new Hello(self, 0, self, 0);
@@ -201,7 +201,7 @@ public final class SpanningTreeMachine
             port.forwarding = false;
             port.forwardsFromNs = Env.NEVER;
         } else if (!port.forwarding && port.forwardsFromNs == Env.NEVER) {
-            // §8.4: first it listens, then it learns.
+            // §8.4: the port passes through the listening and learning states.
             port.forwardsFromNs = env.nowNs() + 2 * config.forwardDelayNs();
         }
     }

@@ -2,18 +2,18 @@ package dev.starling.tree.stp;
 
 import dev.starling.epidemic.Item;
 
-/** What bridges send each other. */
+/** A message between STP bridges. */
 public sealed interface SpanningTreeMessage {
     /**
-     * A configuration message: the sender's vector (802.1D-1998 §8.3.1).
+     * A configuration message with the sender's priority vector (802.1D-1998 §8.3.1).
      *
-     * @param root whom the sender believes to be the root
-     * @param cost from the sender to it
-     * @param sender the sender's own number
-     * @param ageNs how old the root's word is
+     * @param root the bridge that the sender considers the root
+     * @param cost the sender's path cost to the root
+     * @param sender the sender's number
+     * @param ageNs the message age
      */
     record Hello(int root, long cost, int sender, long ageNs) implements SpanningTreeMessage {
-        /** Whether this vector is better than another. */
+        /** Returns whether this vector is better than the other. */
         boolean betterThan(Hello other) {
             if (root != other.root) {
                 return root < other.root;
@@ -23,16 +23,16 @@ public sealed interface SpanningTreeMessage {
     }
 
     /**
-     * Answers the root's word: whether it came over the sender's root port. Bridges of the standard send what they forward
-     * into the whole segment, whoever listens; between two peers that would be a copy for each link that is blocked at its
-     * other end. The rapid variant has this as a flag.
+     * States whether the link is the sender's root port; it is sent in response to a hello. Standard bridges forward
+     * onto a whole segment regardless of listeners, which between two peers would waste a copy on each link that is
+     * blocked at its other end. RSTP carries this information in a flag.
      */
     record Child(boolean attached) implements SpanningTreeMessage {}
 
     /**
-     * An item on its way along the tree.
+     * An item that is being forwarded along the tree.
      *
-     * @param hops how many links it has crossed when it arrives
+     * @param hops the number of links that the item has crossed on arrival
      */
     record Frame(Item item, int hops) implements SpanningTreeMessage {}
 }

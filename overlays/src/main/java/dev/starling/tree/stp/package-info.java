@@ -1,24 +1,27 @@
 /**
- * A spanning tree protocol for overlays, with the semantics of IEEE 802.1D-1998: bridges are peers, ports are links.
+ * The Spanning Tree Protocol with the semantics of IEEE 802.1D-1998, for overlays. Peers are bridges, and links are
+ * ports.
  *
  * <pre>
- *            the best vector heard + the link's cost          mine is better than what I hear there
+ *            the best received vector + the link's cost       own vector is better than the received one
  * ROOT port ◄────────────────────────────────────── port ──────────────────────────────────────► DESIGNATED port
  *                                                     │ otherwise
  *                                                     ▼
- *                                                  BLOCKED       a port that may forward does so after twice the delay
+ *                                                  BLOCKED       an unblocked port forwards after two forward delays
  * </pre>
  *
- * <p>A vector (root, cost to the root, sender) is better when it is smaller, place by place. The root says hello over its
- * designated links every {@code helloNs}; others pass on what comes over their root port, with their cost and one second
- * of age more. What is heard holds until {@code maxAgeNs} less its age. So a failure is noticed after up to 20 s and mended
- * after another 30 s, and a chain of more than 20 links has no tree.
+ * <p>Priority vectors (root, cost to the root, sender) are compared lexicographically, and the smaller one is better.
+ * The root sends a hello on its designated ports every {@code helloNs}. Other bridges relay the hellos from their root
+ * port, adding their cost and one second of age. Received information is valid for {@code maxAgeNs} minus its age. A
+ * failure is therefore detected after up to 20 s and repaired after another 30 s, and a chain of more than 20 links
+ * does not form a tree.
  *
- * <p>Items go over the forwarding links to parent and children, N − 1 copies for a broadcast; children say that they are,
- * which the standard's bridges do not. While trees disagree there can be loops: a hop limit and
- * the ids that were seen end them. Left out: topology change notices (nothing is learnt about addresses here that could be
- * wrong), port priorities, the hold time (a start from nothing costs some hundred
- * hellos a bridge), and the rapid variant's proposals.
+ * <p>Items travel on the forwarding links to the parent and the children, so a broadcast takes N − 1 copies. Unlike in
+ * the standard, children identify themselves to their parent. Loops can occur while bridges disagree about the tree; a
+ * hop limit and the set of seen ids end them.
+ *
+ * <p>Topology change notifications (no addresses are learned here), port priorities, the hold time and RSTP's proposals
+ * are not implemented. Without the hold time, a cold start costs a few hundred hellos per bridge.
  */
 @NullMarked
 package dev.starling.tree.stp;

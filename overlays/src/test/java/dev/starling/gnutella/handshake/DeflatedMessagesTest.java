@@ -57,7 +57,7 @@ class DeflatedMessagesTest {
         try (DeflatedMessages link = new DeflatedMessages()) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> link.inflate(ByteBuffer.wrap(new byte[100]), message -> {}))
-                    .withMessageContaining("not compressed");
+                    .withMessageContaining("invalid zlib stream");
         }
     }
 }
