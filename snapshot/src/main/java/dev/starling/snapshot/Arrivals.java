@@ -2,18 +2,22 @@ package dev.starling.snapshot;
 
 import java.util.TreeSet;
 
-/** Which messages of a channel have come, each counted once, in any order. */
+/** The sequence numbers received on a channel. It counts each message once, regardless of duplicates and reordering. */
 final class Arrivals {
     private final int beyondMax;
     private final TreeSet<Long> beyond = new TreeSet<>();
     private long upTo;
 
-    /** @param beyondMax how many may come before an earlier one */
+    /**
+     * Creates an empty window.
+     *
+     * @param beyondMax the maximum number of messages that may arrive ahead of a missing one
+     */
     Arrivals(int beyondMax) {
         this.beyondMax = beyondMax;
     }
 
-    /** Whether it is new and there is room to remember it. */
+    /** Records a sequence number. Returns false if it is a duplicate or the reordering limit is reached. */
     boolean add(long sequence) {
         if (sequence <= upTo || beyond.contains(sequence) || (sequence > upTo + 1 && beyond.size() >= beyondMax)) {
             return false;

@@ -12,25 +12,26 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A process whose channels keep the order (K. M. Chandy, L. Lamport: Distributed Snapshots, TOCS 3(1), 1985). Any number of
- * snapshots may be under way, begun anywhere. Over channels that do not keep the order its snapshots are wrong: see {@link
- * LaiYangMachine}.
+ * The state machine of a process that takes snapshots over FIFO channels (K. M. Chandy, L. Lamport: Distributed
+ * Snapshots, TOCS 3(1), 1985). Several snapshots may be in progress at once, started by any process. On channels that
+ * reorder messages its snapshots are inconsistent; use {@link LaiYangMachine} there.
  */
 public final class ChandyLamportMachine implements Machine<SnapshotInput, SnapshotOutput> {
     private final Snapshots snapshots;
     private long taken;
 
     /**
-     * A process without neighbours.
+     * Creates a process without neighbours.
      *
      * @param self its name, 1 to 64 bytes
-     * @param state the application's state as it is between two inputs; at most {@link SnapshotConfig#stateBytesMax} bytes
+     * @param state supplies the application's state between two inputs, at most {@link SnapshotConfig#stateBytesMax}
+     *     bytes
      */
     public ChandyLamportMachine(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
         snapshots = new Snapshots(self, config, state);
     }
 
-    /** How many messages no honest process sends, or for which there was no room or no way, have come. */
+    /** Returns the number of messages dropped because they were invalid, exceeded a limit or had no route. */
     public long rejected() {
         return snapshots.rejected();
     }
@@ -70,7 +71,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
 
     private void take(Env<? super SnapshotOutput> env) {
         if (snapshots.full()) {
-            env.out(new SnapshotOutput.Refused(snapshots.config.cutsMax() + " snapshots are under way"));
+            env.out(new SnapshotOutput.Refused(snapshots.config.cutsMax() + " snapshots are already in progress"));
             return;
         }
         SnapshotId id = new SnapshotId(snapshots.self, ++taken);
@@ -84,7 +85,8 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
         switch (message) {
             case Hello hello -> {}
             case Carried(long epoch, long sequence, Bytes payload) -> {
-                // No check of the order: a channel that breaks it is the caller's mistake, and the checkers' to find.
+                // The order is not checked. FIFO delivery is the caller's responsibility, and consistency checkers
+                // detect violations.
                 for (Map.Entry<SnapshotId, Cut> each : snapshots.cuts()) {
                     each.getValue().add(from, payload);
                 }

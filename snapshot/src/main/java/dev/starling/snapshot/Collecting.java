@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The records of a snapshot at its initiator. */
+/** Collects the process records of one snapshot at its initiator. */
 final class Collecting {
     private record Arrived(ProcessRecord process, int version, long afterNs) {}
 
@@ -32,8 +32,9 @@ final class Collecting {
     }
 
     /**
-     * Whether everybody has reported whom a record names, and names back. A neighbour that names no channel where the other
-     * does has recorded before the channel opened: its new record is under way. A closed channel asks for nothing.
+     * Returns whether the collection is complete: for each open channel in a record, the neighbour has reported and
+     * lists the channel too. A neighbour that does not list it recorded its state before the channel opened, and its
+     * updated record is in flight. Closed channels need no record.
      */
     boolean settled() {
         for (Arrived each : arrived.values()) {
@@ -59,7 +60,7 @@ final class Collecting {
             for (Channel channel : each.process().incoming()) {
                 if (!arrived.containsKey(channel.from())) {
                     Reason reason = channel.open() ? Reason.LATE : Reason.CLOSED;
-                    // Whoever one neighbour still had a channel with was expected to report.
+                    // A process was expected to report if any neighbour still had an open channel to it.
                     missing.merge(channel.from(), reason, (a, b) -> a == Reason.LATE ? a : b);
                 }
             }

@@ -13,13 +13,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One process's part in a snapshot: its state, its channels, and the way back to who asked for it. */
+/**
+ * One process's part of a snapshot: its recorded state, its channel recordings, and the routes back to the initiators.
+ */
 final class Cut {
-    /** The way to an initiator: neighbours who said that they are nearer to it than this process. */
+    /** The route to an initiator: the neighbours whose markers showed that they are closer to it than this process. */
     static final class Route {
         final int depth;
         private final TreeMap<Bytes, Integer> nearer = new TreeMap<>();
-        /** The newest version that each process has reported through here. */
+        /** The latest record version of each process that was forwarded on this route. */
         private final Map<Bytes, Integer> passed = new TreeMap<>();
 
         private @Nullable Bytes last;
@@ -34,13 +36,15 @@ final class Cut {
             }
         }
 
-        /** Whether the way for the records that went last is gone. */
+        /**
+         * Removes a neighbour whose channel has closed. Returns whether the most recent records were sent through it.
+         */
         boolean closed(Bytes peer) {
             nearer.remove(peer);
             return last != null && last.equals(peer);
         }
 
-        /** The neighbour nearest to the initiator; every step leads nearer, so nothing goes in circles. */
+        /** Returns the neighbour closest to the initiator. Every hop reduces the depth, so routes have no loops. */
         Optional<Bytes> next() {
             Bytes best = null;
             for (Map.Entry<Bytes, Integer> each : nearer.entrySet()) {
@@ -52,7 +56,7 @@ final class Cut {
             return Optional.ofNullable(best);
         }
 
-        /** Whether this version is newer than what has passed. */
+        /** Records a version, and returns whether it is newer than those forwarded before. */
         boolean pass(Bytes process, int version) {
             Integer before = passed.get(process);
             if (before != null && before >= version) {
@@ -75,14 +79,18 @@ final class Cut {
     long reportByNs;
     long forgetAtNs;
 
-    /** @param sentBefore how many messages each neighbour had been sent */
+    /**
+     * Creates a cut with the recorded state.
+     *
+     * @param sentBefore the number of messages sent to each neighbour before the cut
+     */
     Cut(Bytes state, Map<Bytes, Long> sentBefore, int keptBytesMax) {
         this.state = state;
         this.sentBefore = new TreeMap<>(sentBefore);
         this.keptBytesMax = keptBytesMax;
     }
 
-    /** Sets the times: a quarter longer than it records, it passes on what others report. */
+    /** Sets the deadlines. The process forwards the records of others for a quarter longer than it records. */
     void until(long nowNs, long withinMs) {
         reportByNs = nowNs + withinMs * 1_000_000;
         forgetAtNs = reportByNs + withinMs * 250_000 + 1;
@@ -101,7 +109,7 @@ final class Cut {
         return routes;
     }
 
-    /** A message that was sent before the sender's cut has come. */
+    /** Records a message that was sent before the sender's cut. */
     void add(Bytes from, Bytes payload) {
         Recording channel = channels.get(from);
         if (channel == null || !channel.open()) {
@@ -116,12 +124,12 @@ final class Cut {
         }
     }
 
-    /** Ordered channels: the marker has come, and with it everything sent before. */
+    /** Handles a marker on a FIFO channel, where all earlier messages have arrived before it. */
     void marker(Bytes from) {
         end(from, Status.COMPLETE);
     }
 
-    /** Unordered channels: so many messages were sent before. */
+    /** Handles a marker on a reordering channel, with the number of messages sent before it. */
     void marker(Bytes from, long sent) {
         Recording channel = channels.get(from);
         if (channel != null && channel.hasAll(sent)) {
@@ -147,7 +155,7 @@ final class Cut {
         }
     }
 
-    /** The deadline: what is open stays incomplete. */
+    /** Marks all channels that are still being recorded as late when the deadline has passed. */
     void late() {
         channels.values().forEach(channel -> channel.end(Status.LATE));
     }
@@ -156,17 +164,20 @@ final class Cut {
         return channels.values().stream().noneMatch(Recording::open);
     }
 
-    /** Whether its record is due: complete, claimed by an initiator, and not reported since it last changed. */
+    /**
+     * Returns whether the record should be sent: it is complete, an initiator has requested it, and it has changed
+     * since it was last sent.
+     */
     boolean due() {
         return !reported && !routes.isEmpty() && complete();
     }
 
-    /** One more initiator wants the record, which may have gone to others. */
+    /** Makes the record due again, because another initiator has requested it. */
     void claimed() {
         reported = false;
     }
 
-    /** Marks it as reported. */
+    /** Marks the record as sent and returns its new version. */
     int nextVersion() {
         reported = true;
         return ++version;

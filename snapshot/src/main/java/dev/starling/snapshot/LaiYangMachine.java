@@ -12,18 +12,20 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A process whose channels bring every message, in any order, once or more often (T. H. Lai, T. H. Yang: On Distributed
- * Snapshots, IPL 25, 1987). In place of one colour there is an epoch: a process is red for epoch n once it has recorded its
- * state for it, and a message is white for n when it was sent in an earlier one.
+ * The state machine of a process that takes snapshots over channels that deliver every message at least once, in any
+ * order (T. H. Lai, T. H. Yang: On Distributed Snapshots, IPL 25, 1987). Epochs replace the paper's colours: a process
+ * is red for epoch n once it has recorded its state for n, and a message is white for n if it was sent in an earlier
+ * epoch.
  *
- * <p>Two processes that begin the same epoch share one cut, and each gets its records. A snapshot that is asked for while
- * another is being recorded or collected here waits for its end, and one that is asked for while one waits is refused.
+ * <p>Two processes that start the same epoch share one cut, and each receives its records. A snapshot that is requested
+ * while another is being recorded or collected here waits until that one ends. A further request is refused while one
+ * is waiting.
  */
 public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutput> {
-    /** How many epochs a process that has missed some records for at once. */
+    /** The maximum number of missed epochs for which a process records its state at once. */
     private static final int EPOCHS_BACK = 8;
 
-    /** Beyond that nobody honest is ahead. */
+    /** The largest epoch jump that is accepted. No honest process is further ahead. */
     private static final long EPOCHS_AHEAD_MAX = 1 << 20;
 
     private final Snapshots snapshots;
@@ -31,21 +33,22 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     private boolean waiting;
 
     /**
-     * A process without neighbours.
+     * Creates a process without neighbours.
      *
      * @param self its name, 1 to 64 bytes
-     * @param state the application's state as it is between two inputs; at most {@link SnapshotConfig#stateBytesMax} bytes
+     * @param state supplies the application's state between two inputs, at most {@link SnapshotConfig#stateBytesMax}
+     *     bytes
      */
     public LaiYangMachine(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
         snapshots = new Snapshots(self, config, state);
     }
 
-    /** How many messages no honest process sends, or for which there was no room or no way, have come. */
+    /** Returns the number of messages dropped because they were invalid, exceeded a limit or had no route. */
     public long rejected() {
         return snapshots.rejected();
     }
 
-    /** The cuts so far. */
+    /** Returns the current epoch, which is the number of cuts so far. */
     public long epoch() {
         return epoch;
     }
@@ -62,7 +65,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
                 }
             }
             case SnapshotInput.ChannelOpened(Bytes peer) -> {
-                // Without it one that has joined would begin epochs that are long over.
+                // Send the epoch, or a process that has just joined would start epochs that ended long ago.
                 if (snapshots.open(peer, env) && epoch > 0) {
                     env.out(new SnapshotOutput.Send(peer, new Hello(epoch)));
                 }
@@ -72,7 +75,8 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
             case SnapshotInput.Take take -> take(env);
             case SnapshotInput.Tick tick -> {
                 snapshots.tick(env);
-                // Not with the input that ended the wait: what that delivers is counted but not in the state yet.
+                // Start on a tick, not on the input that ended the wait: a message that this input delivers is counted
+                // but not yet reflected in the application's state.
                 if (waiting && !busy()) {
                     waiting = false;
                     begin(env);
@@ -95,7 +99,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
         if (!busy()) {
             begin(env);
         } else if (waiting) {
-            env.out(new SnapshotOutput.Refused("a snapshot is under way, and another one waits for its end"));
+            env.out(new SnapshotOutput.Refused("a snapshot is in progress, and another one is already waiting"));
         } else {
             waiting = true;
         }
@@ -130,7 +134,8 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
         switch (message) {
             case Hello(long theirs) -> enter(theirs, from, defaultMs, env);
             case Carried(long theirs, long sequence, Bytes payload) -> {
-                // Before the message is counted or delivered: it was sent after the sender's cut.
+                // Enter the epoch before counting or delivering the message, because it was sent after the sender's
+                // cut.
                 if (!enter(theirs, from, defaultMs, env) || !neighbour.received.add(sequence)) {
                     snapshots.reject();
                     return;
@@ -147,7 +152,10 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
         }
     }
 
-    /** Records for an epoch that has begun elsewhere; false where it cannot be one. */
+    /**
+     * Records the state for an epoch that another process has started. Returns false if the epoch is implausibly far
+     * ahead.
+     */
     private boolean enter(long theirs, Bytes from, long withinMs, Env<? super SnapshotOutput> env) {
         if (theirs <= epoch) {
             return true;

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one channel contains at a cut. */
+/** The recording of one incoming channel: the messages that were in flight at the cut. */
 final class Recording {
-    /** How many messages had come before the own cut. */
+    /** The number of messages received before the local cut. */
     private final long before;
 
     private final List<Bytes> content = new ArrayList<>();
@@ -26,9 +26,9 @@ final class Recording {
     }
 
     /**
-     * A message that was sent before the sender's cut.
+     * Counts a message that was sent before the sender's cut.
      *
-     * @param keep whether there is room for its content
+     * @param keep whether its payload fits within the limit and is stored
      */
     void add(Bytes payload, boolean keep) {
         after++;
@@ -37,12 +37,12 @@ final class Recording {
         }
     }
 
-    /** So many messages the sender had sent before its cut; whether all of them have come. */
+    /** Returns whether all messages have arrived, given the number that the sender sent before its cut. */
     boolean hasAll(long sent) {
         return before + after >= sent;
     }
 
-    /** The first word counts: a channel that is complete stays so when it closes. */
+    /** Ends the recording. The first status wins, so a complete channel stays complete when it closes. */
     void end(Status status) {
         if (ended == null) {
             ended = status;

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages as bytes (docs/protocol/snapshot.md): a type, then unsigned varints, and byte strings with their length before
- * them. Every message has one form only.
+ * The encoder and decoder of snapshot messages (docs/protocol/snapshot.md). A message is a type followed by unsigned
+ * varints and length-prefixed byte strings. The encoding is canonical.
  */
 public final class SnapshotCodec {
-    /** The longest message, in bytes. */
+    /** The maximum length of a message in bytes. */
     public static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    /** The longest name of a process, in bytes. */
+    /** The maximum length of a process name in bytes. */
     public static final int NAME_BYTES_MAX = 64;
 
     static final long WITHIN_MS_MAX = 3_600_000;
@@ -35,7 +35,7 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** The bytes of a message. */
+    /** Encodes a message. */
     public static byte[] encode(SnapshotMessage message) {
         Out out = new Out();
         switch (message) {
@@ -51,14 +51,14 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Reads a message, all of the bytes.
+     * Decodes a message that fills the whole array.
      *
-     * @throws IllegalArgumentException with what is wrong, where they are no message
+     * @throws IllegalArgumentException if the bytes are not a valid message
      */
     public static SnapshotMessage decode(byte[] data) {
         if (data.length > MESSAGE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a message has at most " + MESSAGE_BYTES_MAX + " bytes, not " + data.length);
+                    "a message must have at most " + MESSAGE_BYTES_MAX + " bytes, not " + data.length);
         }
         In in = new In(data);
         SnapshotMessage message = switch (in.number(REPORT)) {
@@ -118,7 +118,7 @@ public final class SnapshotCodec {
         long number(long max) {
             long value = Varint.decode(data, at, data.length);
             if (value > max) {
-                throw new IllegalArgumentException("a number is at most " + max + " here, not " + value);
+                throw new IllegalArgumentException("expected a number of at most " + max + ", not " + value);
             }
             at += Varint.length(value);
             return value;
@@ -142,7 +142,7 @@ public final class SnapshotCodec {
             Bytes name = bytes();
             if (name.isEmpty() || name.length() > NAME_BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "a name has 1 to " + NAME_BYTES_MAX + " bytes, not " + name.length());
+                        "a name must have 1 to " + NAME_BYTES_MAX + " bytes, not " + name.length());
             }
             return name;
         }
@@ -154,7 +154,7 @@ public final class SnapshotCodec {
         ProcessRecord process() {
             Bytes name = name();
             Bytes state = bytes();
-            // Each takes six bytes at least, so that a short message cannot ask for a long list.
+            // A channel takes at least six bytes. This bound prevents a short message from allocating a long list.
             int channels = number((data.length - at) / 6);
             List<Channel> incoming = new ArrayList<>(channels);
             for (int i = 0; i < channels; i++) {
@@ -174,7 +174,8 @@ public final class SnapshotCodec {
             long count = number(Long.MAX_VALUE);
             int kept = number(data.length - at);
             if (kept > count) {
-                throw new IllegalArgumentException(kept + " messages are kept of " + count);
+                throw new IllegalArgumentException(
+                        "a channel lists " + kept + " messages, more than its count of " + count);
             }
             List<Bytes> content = new ArrayList<>(kept);
             for (int i = 0; i < kept; i++) {

@@ -5,13 +5,14 @@ import java.time.Duration;
 /**
  * The limits of a process.
  *
- * @param channelsMax neighbours
- * @param cutsMax snapshots that it takes part in at once
- * @param stateBytesMax of its own state
- * @param payloadBytesMax of an application message
- * @param recordedBytesMax of all channels within one snapshot; what is more is counted but not kept
- * @param reorderedMax messages that may come before an earlier one of the same channel
- * @param deadline after which a process reports what it has; the initiator waits a quarter longer
+ * @param channelsMax the maximum number of neighbours
+ * @param cutsMax the maximum number of snapshots in which it takes part at once
+ * @param stateBytesMax the maximum size of its state
+ * @param payloadBytesMax the maximum size of an application message
+ * @param recordedBytesMax the maximum size of all channel contents in one snapshot; further messages are counted but
+ *     not stored
+ * @param reorderedMax the maximum number of messages that may arrive ahead of an earlier one on the same channel
+ * @param deadline the time after which a process reports an incomplete record; the initiator waits a quarter longer
  */
 public record SnapshotConfig(
         int channelsMax,
@@ -21,21 +22,23 @@ public record SnapshotConfig(
         int recordedBytesMax,
         int reorderedMax,
         Duration deadline) {
-    /** Ten seconds, 1,024 neighbours, 64 snapshots at once. */
+    /** The defaults: a deadline of ten seconds, 1,024 neighbours and 64 concurrent snapshots. */
     public static final SnapshotConfig DEFAULT =
             new SnapshotConfig(1024, 64, 64 << 10, 64 << 10, 256 << 10, 4096, Duration.ofSeconds(10));
 
     /** Checks the bounds. */
     public SnapshotConfig {
         if (channelsMax < 1 || cutsMax < 1 || stateBytesMax < 0 || payloadBytesMax < 0 || recordedBytesMax < 0) {
-            throw new IllegalArgumentException("limits of snapshots are positive: " + channelsMax + ", " + cutsMax);
+            throw new IllegalArgumentException(
+                    "channelsMax and cutsMax must be positive, and byte limits not negative: channelsMax " + channelsMax
+                            + ", cutsMax " + cutsMax);
         }
         if (deadline.toMillis() < 1 || deadline.toMillis() > SnapshotCodec.WITHIN_MS_MAX) {
-            throw new IllegalArgumentException("the deadline of a snapshot is 1 ms to 1 h, not " + deadline);
+            throw new IllegalArgumentException("the deadline of a snapshot must be from 1 ms to 1 h, not " + deadline);
         }
     }
 
-    /** With another deadline. */
+    /** Returns a copy with the given deadline. */
     public SnapshotConfig within(Duration other) {
         return new SnapshotConfig(
                 channelsMax, cutsMax, stateBytesMax, payloadBytesMax, recordedBytesMax, reorderedMax, other);

@@ -2,23 +2,23 @@ package dev.starling.snapshot;
 
 import dev.starling.core.Bytes;
 
-/** What comes into a machine of this package. */
+/** An input to a snapshot state machine. */
 public sealed interface SnapshotInput {
     /** A message has arrived. */
     record Received(Bytes from, SnapshotMessage message) implements SnapshotInput {}
 
-    /** Messages may go to a neighbour and come from it, in channels of their own. */
+    /** The channels to and from a neighbour have opened. */
     record ChannelOpened(Bytes peer) implements SnapshotInput {}
 
-    /** Nothing comes from the neighbour any more, and nothing gets there. */
+    /** The channels to and from a neighbour have closed. */
     record ChannelClosed(Bytes peer) implements SnapshotInput {}
 
-    /** The application sends; what that changes in its state is to be changed before. */
+    /** The application sends a message. It must update its own state for the send before this input. */
     record Send(Bytes to, Bytes payload) implements SnapshotInput {}
 
-    /** Begin a snapshot. */
+    /** Starts a snapshot. */
     record Take() implements SnapshotInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements SnapshotInput {}
 }

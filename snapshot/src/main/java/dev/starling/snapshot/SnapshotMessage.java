@@ -2,13 +2,13 @@ package dev.starling.snapshot;
 
 import dev.starling.core.Bytes;
 
-/** What processes say to each other; see docs/protocol/snapshot.md. */
+/** A message between processes, as specified in docs/protocol/snapshot.md. */
 public sealed interface SnapshotMessage {
     /**
-     * Names a snapshot.
+     * The identifier of a snapshot.
      *
-     * @param initiator the process that began it
-     * @param number its count, or with Lai and Yang the epoch that begins at the cut
+     * @param initiator the process that started it
+     * @param number the initiator's snapshot counter or, with Lai–Yang, the epoch that begins at the cut
      */
     record SnapshotId(Bytes initiator, long number) {
         @Override
@@ -17,30 +17,30 @@ public sealed interface SnapshotMessage {
         }
     }
 
-    /** The first message on a channel: the epoch its sender is in, 0 with Chandy and Lamport. */
+    /** The first message on a channel, which carries the sender's epoch (0 with Chandy–Lamport). */
     record Hello(long epoch) implements SnapshotMessage {}
 
     /**
-     * An application's message.
+     * An application message.
      *
-     * @param epoch the sender's when it was sent: its colour; 0 with Chandy and Lamport
-     * @param sequence counts the messages of this channel from 1
+     * @param epoch the sender's epoch at the time of sending, which is the message's colour; 0 with Chandy–Lamport
+     * @param sequence the sequence number on this channel, starting at 1
      */
     record Carried(long epoch, long sequence, Bytes payload) implements SnapshotMessage {}
 
     /**
-     * The sender has recorded its state.
+     * A marker, which shows that the sender has recorded its state.
      *
-     * @param depth how many channels the snapshot took from the initiator to the sender
-     * @param sent application messages sent on this channel before
-     * @param withinMs after which the sender reports what it has
+     * @param depth the number of channels that the snapshot crossed from the initiator to the sender
+     * @param sent the number of application messages sent on this channel before the cut
+     * @param withinMs the time after which the sender reports even an incomplete record
      */
     record Marker(SnapshotId id, int depth, long sent, long withinMs) implements SnapshotMessage {}
 
     /**
-     * What one process has recorded, on its way to the initiator.
+     * The record of one process, which is routed to the initiator.
      *
-     * @param version a later one replaces an earlier one
+     * @param version the version of the record; a later one replaces an earlier one
      */
     record Report(SnapshotId id, int version, SnapshotReport.ProcessRecord process) implements SnapshotMessage {}
 }

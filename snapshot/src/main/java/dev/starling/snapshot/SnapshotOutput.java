@@ -2,24 +2,24 @@ package dev.starling.snapshot;
 
 import dev.starling.core.Bytes;
 
-/** What a machine of this package puts out. */
+/** An output of a snapshot state machine. */
 public sealed interface SnapshotOutput {
-    /** Send on the channel to a neighbour, behind everything sent there before where channels are ordered. */
+    /** Sends a message on the channel to a neighbour. On a FIFO channel, it must follow all earlier messages. */
     record Send(Bytes to, SnapshotMessage message) implements SnapshotOutput {}
 
-    /** Hand a message to the application before the next input. */
+    /** Delivers a message, which the application must process before the next input. */
     record Deliver(Bytes from, Bytes payload) implements SnapshotOutput {}
 
     /**
-     * The own state was recorded.
+     * The local state has been recorded.
      *
-     * @param from whose marker or message made it; the own name where it was begun here
+     * @param from the process whose marker or message triggered this, or the local process if it is the initiator
      */
     record Recorded(SnapshotMessage.SnapshotId id, Bytes from) implements SnapshotOutput {}
 
-    /** A snapshot that was begun here is over. */
+    /** A snapshot that this process started has ended. */
     record Done(SnapshotReport report) implements SnapshotOutput {}
 
-    /** A snapshot was not begun. */
+    /** A requested snapshot was not started. */
     record Refused(String reason) implements SnapshotOutput {}
 }

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A snapshot as its initiator has collected it.
+ * A global snapshot as its initiator has collected it.
  *
- * @param startedNs when it was begun, in the world's time
- * @param endedNs when the last record had come, or the deadline
- * @param processes in the order of their names
- * @param afterNs how long after the start each record came, by name: who was late
- * @param missing those who take part, or should, and gave no record
+ * @param startedNs the start time, on the driver's clock
+ * @param endedNs the time at which the last record arrived or the deadline passed
+ * @param processes the records, sorted by process name
+ * @param afterNs the time from the start to the arrival of each record, by process name
+ * @param missing the processes that were expected to take part but sent no record
  */
 public record SnapshotReport(
         SnapshotMessage.SnapshotId id,
@@ -22,30 +22,30 @@ public record SnapshotReport(
         List<ProcessRecord> processes,
         Map<Bytes, Long> afterNs,
         Map<Bytes, Reason> missing) {
-    /** Why there is no record of a process. */
+    /** The reason why the record of a process is missing. */
     public enum Reason {
-        /** All its neighbours say that their channels with it are closed. */
+        /** All its neighbours report that their channels to it are closed. */
         CLOSED,
-        /** Its record had not come at the deadline. */
+        /** Its record had not arrived by the deadline. */
         LATE
     }
 
-    /** How the recording of a channel ended. */
+    /** The outcome of the recording of a channel. */
     public enum Status {
-        /** Everything sent before the cut is known. */
+        /** All messages sent before the cut have arrived. */
         COMPLETE,
-        /** The channel closed before. */
+        /** The channel closed before the recording was complete. */
         CLOSED,
-        /** The deadline came before. */
+        /** The deadline passed before the recording was complete. */
         LATE
     }
 
     /**
-     * A channel to the process that recorded it.
+     * The recorded state of an incoming channel.
      *
-     * @param open whether it was still open when the record went off
-     * @param count messages sent before the sender's cut and received after the receiver's
-     * @param content these messages, in the order of arrival; fewer than {@code count} where they exceeded the limit
+     * @param open whether the channel was still open when the record was sent
+     * @param count the number of messages sent before the sender's cut and received after the receiver's
+     * @param content those messages in arrival order; fewer than {@code count} if they exceeded the size limit
      */
     public record Channel(Bytes from, Status status, boolean open, long count, List<Bytes> content) {
         /** Copies the list. */
@@ -55,9 +55,9 @@ public record SnapshotReport(
     }
 
     /**
-     * What a process has recorded.
+     * The recorded state of one process.
      *
-     * @param incoming a channel for each neighbour, in the order of their names
+     * @param incoming one channel for each neighbour, sorted by name
      */
     public record ProcessRecord(Bytes name, Bytes state, List<Channel> incoming) {
         /** Copies the list. */
@@ -77,7 +77,7 @@ public record SnapshotReport(
         missing = Collections.unmodifiableMap(new TreeMap<>(missing));
     }
 
-    /** Whether every process and every channel is in it. */
+    /** Returns whether every process has reported and every channel was recorded completely. */
     public boolean complete() {
         return missing.isEmpty()
                 && processes.stream()
@@ -85,12 +85,12 @@ public record SnapshotReport(
                         .allMatch(channel -> channel.status() == Status.COMPLETE);
     }
 
-    /** How many channels, each direction by itself. */
+    /** Returns the number of channels, counting each direction separately. */
     public int channels() {
         return processes.stream().mapToInt(process -> process.incoming().size()).sum();
     }
 
-    /** Messages in the channels. */
+    /** Returns the total number of messages that were in flight at the cut. */
     public long inFlight() {
         return processes.stream()
                 .flatMap(process -> process.incoming().stream())

@@ -17,11 +17,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What both algorithms do alike: neighbours, the cuts under way, and the records' way to the initiators. */
+/**
+ * The logic that both snapshot algorithms share: it tracks the neighbours and the cuts in progress, and routes records
+ * to the initiators.
+ */
 final class Snapshots {
     private static final int ENDED_MAX = 1024;
 
-    /** A neighbour: how many application messages went there, and which have come from there. */
+    /** The number of application messages sent to a neighbour, and the sequence numbers received from it. */
     static final class Neighbour {
         long sent;
         final Arrivals received;
@@ -35,7 +38,7 @@ final class Snapshots {
     final SnapshotConfig config;
     final TreeMap<Bytes, Neighbour> neighbours = new TreeMap<>();
     private final Supplier<Bytes> state;
-    /** By id with Chandy and Lamport; by epoch, without an initiator, with Lai and Yang. */
+    /** The cuts in progress. Chandy–Lamport keys them by snapshot id, and Lai–Yang by epoch with an empty initiator. */
     private final Map<SnapshotId, Cut> cuts = new LinkedHashMap<>();
 
     private final Set<SnapshotId> ended = new LinkedHashSet<>();
@@ -45,7 +48,7 @@ final class Snapshots {
     Snapshots(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
         if (self.isEmpty() || self.length() > SnapshotCodec.NAME_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a name has 1 to " + SnapshotCodec.NAME_BYTES_MAX + " bytes, not " + self.length());
+                    "a name must have 1 to " + SnapshotCodec.NAME_BYTES_MAX + " bytes, not " + self.length());
         }
         this.self = self;
         this.config = config;
@@ -81,17 +84,17 @@ final class Snapshots {
         return !collecting.isEmpty();
     }
 
-    /** Whether some cut still waits for a channel of this process. */
+    /** Returns whether any cut is still recording a channel of this process. */
     boolean recording() {
         return cuts.values().stream().anyMatch(cut -> !cut.complete());
     }
 
-    /** Records the state and begins to record all channels. */
+    /** Records the local state and starts to record all channels. */
     Cut record(SnapshotId key, long withinMs, Env<?> env) {
         Bytes now = state.get();
         if (now.length() > config.stateBytesMax()) {
             throw new IllegalStateException(
-                    "the state has " + now.length() + " bytes; at most " + config.stateBytesMax() + " are recorded");
+                    "the state has " + now.length() + " bytes, but stateBytesMax is " + config.stateBytesMax());
         }
         Map<Bytes, Long> sent = new TreeMap<>();
         neighbours.forEach((peer, neighbour) -> sent.put(peer, neighbour.sent));
@@ -102,7 +105,7 @@ final class Snapshots {
         return cut;
     }
 
-    /** Somebody wants this cut's records: markers go to all neighbours. */
+    /** Registers an initiator for a cut and sends its marker to all neighbours. */
     void claim(Cut cut, SnapshotId id, int depth, Env<? super SnapshotOutput> env) {
         cut.routes().put(id, new Cut.Route(depth));
         for (Bytes peer : neighbours.keySet()) {
@@ -122,7 +125,7 @@ final class Snapshots {
         collecting.put(id, new Collecting(id, env.nowNs(), cut.forgetAtNs));
     }
 
-    /** False where there are too many neighbours, or it is one already. */
+    /** Adds a neighbour. Returns false if the limit is reached or the peer is already a neighbour. */
     boolean open(Bytes peer, Env<? super SnapshotOutput> env) {
         if (neighbours.containsKey(peer) || peer.equals(self) || neighbours.size() >= config.channelsMax()) {
             rejected++;
@@ -131,7 +134,7 @@ final class Snapshots {
         neighbours.put(peer, new Neighbour(config.reorderedMax()));
         for (Cut cut : cuts.values()) {
             if (env.nowNs() < cut.reportByNs) {
-                // Before anything else is sent there, or it would be received before the other side's cut.
+                // The marker must precede all other messages, or they would be received before the neighbour's cut.
                 cut.record(peer, 0);
                 cut.routes().keySet().forEach(id -> mark(cut, id, peer, env));
             }
@@ -151,7 +154,7 @@ final class Snapshots {
         }
     }
 
-    /** Reports what is due; after every input. */
+    /** Sends the records that are due and ends the finished snapshots. It runs after every input. */
     void settle(Env<? super SnapshotOutput> env) {
         for (Cut cut : cuts.values()) {
             if (cut.due()) {
@@ -162,7 +165,7 @@ final class Snapshots {
         finish(env);
     }
 
-    /** The own record to one initiator. */
+    /** Sends the local record to one initiator. */
     void send(Cut cut, SnapshotId id, int version, Env<? super SnapshotOutput> env) {
         Report report = new Report(id, version, cut.result(self));
         Collecting mine = collecting.get(id);
@@ -183,7 +186,7 @@ final class Snapshots {
         }
     }
 
-    /** Another process's record, in passing or for an initiator here. */
+    /** Handles another process's record, which is forwarded unless this process is the initiator. */
     void received(SnapshotId key, Report report, Env<? super SnapshotOutput> env) {
         Cut cut = cuts.get(key);
         Cut.Route route = cut == null ? null : cut.routes().get(report.id());

@@ -1,29 +1,31 @@
 /**
- * Snapshots of a running system: the state of every process and of every channel between them, as they might have been at
- * one moment.
+ * Consistent global snapshots of a running system: the state of every process and of every channel between them, as
+ * they could have been at one instant.
  *
  * <pre>
- * Chandy and Lamport 1985, ordered channels      Lai and Yang 1987, channels that reorder
+ * Chandy and Lamport 1985, FIFO channels         Lai and Yang 1987, channels that reorder
  *
  * Take, or the first marker:                     Take, or the first message of a later epoch:
- *   record the own state                           record the own state, before the message is delivered
- *   marker on every channel, before all else       on every channel: how many messages it got before
- *   record what comes in on each channel           record what comes in and is of an earlier epoch
- *   until its marker                               until as many have come as were sent
+ *   record the local state                         record the local state before delivering the message
+ *   send a marker on every channel first           send on every channel the count of its earlier messages
+ *   record the incoming messages of each           record incoming messages of an earlier epoch
+ *   channel until its marker arrives               until the count is reached
  *
  *            └──────────── all channels done: the record goes to the initiator ───────────┘
  * </pre>
  *
- * <p>Nobody knows who takes part. The initiator waits for a record of everyone whom a record names as a neighbour, which
- * is when the snapshot is over; whoever does not answer, because his channels closed or in time, is named in the {@link
- * dev.starling.snapshot.SnapshotReport} instead of being waited for. A record goes back against the markers, to a neighbour
- * nearer to the initiator, and is sent again when channels open or close meanwhile.
+ * <p>No process knows the set of participants. A snapshot ends when the initiator has a record from every process that
+ * some record lists as a neighbour. A process that does not report, because its channels closed or the deadline passed,
+ * is listed as missing in the {@link dev.starling.snapshot.SnapshotReport}. A record follows the markers' path in
+ * reverse, always to a neighbour that is closer to the initiator, and is sent again if channels open or close in the
+ * meantime.
  *
- * <p>Application messages go through the machine, or the recording would not be exact: {@code Send} in, {@code Deliver} out.
- * Names of processes mean the same to everybody; who comes back after a failure takes a new one.
+ * <p>Application messages must pass through the machine, as the input {@code Send} and the output {@code Deliver};
+ * otherwise the recording would not be exact. Process names are global, and a process that restarts after a failure
+ * must use a new name.
  *
- * <p>Left out: restoring from a snapshot, and snapshots between processes that do not trust each other. The wire format is
- * docs/protocol/snapshot.md.
+ * <p>Restoring from a snapshot and snapshots among mutually untrusted processes are not implemented.
+ * docs/protocol/snapshot.md specifies the wire format.
  */
 @NullMarked
 package dev.starling.snapshot;

@@ -49,12 +49,12 @@ class SnapshotCodecTest {
         assertRefused("0400", "at most 3");
         assertRefused("000500", "1 bytes follow");
         assertRefused("010102056869", "at most 3");
-        assertRefused("0200ac020304904e", "a name has");
+        assertRefused("0200ac020304904e", "a name must have");
         assertRefused("020161ac020304ffffff7f", "at most 3600000");
         // So many channels cannot follow.
-        assertRefused("030161ac020101620173ff7f", "is at most");
+        assertRefused("030161ac020101620173ff7f", "a number of at most");
         assertRefused("030161ac02010162017301016101000201016d00", "bytes follow");
-        assertRefused("030161ac02010162017301016101000001016d", "1 messages are kept of 0");
+        assertRefused("030161ac02010162017301016101000001016d", "1 messages, more than its count of 0");
     }
 
     @Test
