@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The ways into the network that need no introduction. Peers that the user named are pinged until they answer, and again when they are lost; those of an
- * earlier life a few times; and public peers are kept in a book for the {@link Scouts}.
+ * Connects to the network without an introduction. Bootstrap peers that the user configured are pinged until they
+ * respond, and again after the connection is lost. Peers remembered from an earlier run are pinged a few times. Public
+ * peers are recorded in an address book for {@link Scouts}.
  */
 final class Bootstraps {
     private static final int MAX = 256;
@@ -65,30 +66,33 @@ final class Bootstraps {
         entries.put(endpoint, entry);
     }
 
-    /** Whether this peer looks for neighbours at all. */
+    /** Returns whether this peer actively looks for neighbours. */
     private boolean seeks() {
         return !context.setup.indexed() && context.config.limits().degree() > 0;
     }
 
-    /** A peer has been introduced by the one at {@code source}, or has connected from there. */
+    /** Records the address of a peer that was introduced by the peer at {@code source} or has connected from there. */
     void heard(Bytes id, Endpoint at, int natBits, Endpoint source) {
         if (seeks() && natBits == NatType.UNRESTRICTED.bits()) {
             book.heard(new AddressBook.Address(id, at), source);
         }
     }
 
-    /** A peer has connected, whoever began it. */
+    /** Records the address of a newly connected peer, regardless of which side initiated the connection. */
     void connected(KnownPeer peer) {
         if (!peer.indexed) {
             heard(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
         }
     }
 
-    /** What a later life begins with: the peers that are connected, and the tried addresses, without a NAT type. One that is both is there twice. */
+    /**
+     * Returns the peers to persist for the next run: the directly connected peers, and the tried addresses with NAT
+     * type 0. A peer in both sets is listed twice.
+     */
     List<SrpState.KnownPeer> known() {
         List<SrpState.KnownPeer> known = new ArrayList<>();
         for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
-            // One that has not told its type must not pass for tried: the hardest stands for it.
+            // NAT type 0 marks a tried address, so store a peer of unknown type with the most restrictive type.
             int natBits = peer.natBits == 0 ? NatType.ENDPOINT_RESTRICTED.bits() : peer.natBits;
             known.add(new SrpState.KnownPeer(peer.id, peer.endpoint, natBits, peer.indexed));
         }
@@ -99,8 +103,9 @@ final class Bootstraps {
     }
 
     /**
-     * The neighbours of an earlier life are asked whether they are still there; tried addresses go back into the book. None is trusted as a named peer is:
-     * whoever had crowded round us then would be so for ever.
+     * Restores the persisted peers. Former neighbours are pinged, and tried addresses return to the address book. They
+     * are not trusted like configured peers, because an attacker that had eclipsed this peer would otherwise stay
+     * trusted forever.
      */
     void restore(List<SrpState.KnownPeer> known) {
         for (SrpState.KnownPeer peer : known) {
@@ -129,7 +134,7 @@ final class Bootstraps {
         }
     }
 
-    /** Looks for all of them at once. */
+    /** Resets the backoff and retries all bootstrap peers immediately. */
     void again() {
         for (Entry entry : entries.values()) {
             entry.nextNs = context.now();
@@ -169,7 +174,7 @@ final class Bootstraps {
         }
     }
 
-    /** What scouts know and do here. */
+    /** Connects the address prober to this peer. */
     private final class Scouting implements Scouts.Surroundings {
         @Override
         public long now() {

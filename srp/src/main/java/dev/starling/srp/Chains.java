@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fragmented messages on their way into the cache: which fragments of a head are verified, and a pen for those whose
- * predecessor, and with it the proof of their id, is still missing (§2 S).
+ * Verifies the id chains of fragmented messages before they are cached. It tracks the verified fragments of each head,
+ * and buffers fragments whose id cannot be verified until their predecessor arrives (§2 S).
  */
 final class Chains {
     private static final int CHAINS_MAX = 1024;
@@ -22,7 +22,7 @@ final class Chains {
     private static final long CHAIN_NS = 600_000_000_000L;
     private static final long PEN_NS = 20_000_000_000L;
 
-    /** The verified fragments of one head, by index from 1. */
+    /** The ids of the verified fragments of one head, by index starting at 1. */
     private static final class Chain {
         private Bytes[] ids = new Bytes[0];
         int held;
@@ -44,7 +44,7 @@ final class Chains {
         }
     }
 
-    /** A fragment that waits, where it came from and when. */
+    /** A buffered fragment with its origin and arrival time. */
     record Penned<T>(SrpPacket packet, T origin, long sinceNs) {}
 
     private final int fragmentsMax;
@@ -58,7 +58,7 @@ final class Chains {
         this.cache = cache;
     }
 
-    /** Whether the packet's id belongs to its content; UNKNOWN while the predecessor of a fragment is missing. */
+    /** Verifies a packet's id against its content. Returns UNKNOWN if the predecessor of a fragment is missing. */
     PacketIds.Verdict verify(SrpPacket packet, long nowNs) {
         if (packet.index() <= 0) {
             return PacketIds.verify(packet, null);
@@ -86,12 +86,12 @@ final class Chains {
         return chain;
     }
 
-    /** Notes a verified fragment. */
+    /** Records a verified fragment. */
     void add(SrpPacket fragment, long nowNs) {
         chain(fragment.previousId(), nowNs).add(fragment.index(), fragment.packetId());
     }
 
-    /** Keeps a fragment until its predecessor comes; false when there is no room. */
+    /** Buffers a fragment until its predecessor arrives. Returns false if the buffer is full. */
     boolean pen(SrpPacket fragment, Origin origin, long nowNs) {
         expirePen(nowNs);
         Map<Integer, Penned<Origin>> waiting = pen.get(fragment.previousId(), nowNs);
@@ -111,7 +111,7 @@ final class Chains {
         return true;
     }
 
-    /** Whether the fragment with this index of the packet's message waits. */
+    /** Returns whether the fragment with this index of the packet's message is buffered. */
     boolean pens(SrpPacket packet, int index, long nowNs) {
         Map<Integer, Penned<Origin>> waiting =
                 pen.get(packet.index() == 0 ? packet.packetId() : packet.previousId(), nowNs);
@@ -130,7 +130,7 @@ final class Chains {
         }
     }
 
-    /** Takes the fragment with this index out of the pen, or null. */
+    /** Removes and returns the buffered fragment with this index, or returns null. */
     @Nullable
     Penned<Origin> release(Bytes head, int index, long nowNs) {
         expirePen(nowNs);
@@ -138,7 +138,7 @@ final class Chains {
         if (waiting == null) {
             return null;
         }
-        // While a message gets on, however slowly, the rest of it stays.
+        // The remaining fragments stay buffered as long as the message makes any progress.
         pen.extend(head, nowNs + PEN_NS, nowNs);
         Penned<Origin> found = waiting.remove(index);
         if (found != null) {
@@ -150,7 +150,7 @@ final class Chains {
         return found;
     }
 
-    /** The fragments 1…n when all of them are verified and cached, once; null otherwise. */
+    /** Returns fragments 1…n the first time that all of them are verified and cached, and null otherwise. */
     @Nullable
     List<SrpPacket> complete(Bytes head, int indexes, long nowNs) {
         Chain chain = chain(head, nowNs);
@@ -159,7 +159,7 @@ final class Chains {
         return fragments;
     }
 
-    /** The fragments 1…n when all of them are verified and cached; null otherwise. */
+    /** Returns fragments 1…n if all of them are verified and cached, and null otherwise. */
     @Nullable
     List<SrpPacket> whole(Bytes head, int indexes, long nowNs) {
         Chain chain = chain(head, nowNs);

@@ -7,8 +7,8 @@ import dev.starling.srp.group.StrictSeal;
 import java.util.Objects;
 
 /**
- * A group's ids and keys (docs/protocol/srp.md §12). Whoever has the shared key reads and writes everything in the
- * group; there is no forward secrecy. Never printed.
+ * The ids and keys of a group (docs/protocol/srp.md §12). Any holder of the shared key can read and write all messages
+ * of the group, and there is no forward secrecy. {@link #toString} omits the key.
  */
 public final class ClusterKeys {
     private final Bytes clusterId;
@@ -18,7 +18,7 @@ public final class ClusterKeys {
 
     private ClusterKeys(Bytes clusterId, Bytes sharedKey, boolean strict) {
         if (clusterId.length() != 32 || sharedKey.length() != 32) {
-            throw new IllegalArgumentException("a cluster id and a shared key have 32 bytes each, not "
+            throw new IllegalArgumentException("the cluster id and the shared key must have 32 bytes each, not "
                     + clusterId.length() + " and " + sharedKey.length());
         }
         this.clusterId = clusterId;
@@ -28,15 +28,18 @@ public final class ClusterKeys {
     }
 
     /**
-     * From the two 32-byte values themselves.
+     * Creates the keys from a cluster id and a shared key of 32 bytes each.
      *
-     * @throws IllegalArgumentException when either has another length
+     * @throws IllegalArgumentException if either has another length
      */
     public static ClusterKeys of(Bytes clusterId, Bytes sharedKey) {
         return new ClusterKeys(clusterId, sharedKey, /* strict= */ false);
     }
 
-    /** As the reference derives them: cluster id SHA-256(name), shared key BLAKE2b-256(secret), both of UTF-8 text. */
+    /**
+     * Derives the keys as the reference implementation does: the cluster id is SHA-256(name) and the shared key is
+     * BLAKE2b-256(secret), both over UTF-8 text.
+     */
     public static ClusterKeys derive(String name, String secret) {
         return of(
                 Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())),
@@ -44,8 +47,9 @@ public final class ClusterKeys {
     }
 
     /**
-     * The strict group of the same name and secret (§19), which is another group than the ordinary one. Every byte of each of its messages is signed by
-     * its author, nothing else is delivered, and nothing twice. Only Starling peers can be members; all peers carry its messages.
+     * Returns the keys of the strict group with the same name and secret (§19), which is distinct from the ordinary
+     * group. In a strict group the author signs every byte of a message, and unsigned or replayed messages are not
+     * delivered. Only Starling peers can be members, but all peers relay its messages.
      */
     public ClusterKeys strict() {
         return strict ? this : new ClusterKeys(clusterId, sharedKey, /* strict= */ true);
@@ -55,17 +59,19 @@ public final class ClusterKeys {
         return strict;
     }
 
-    /** The application's id, 32 bytes, visible on the wire. */
+    /** Returns the application's id, which has 32 bytes and is visible on the wire. */
     public Bytes clusterId() {
         return clusterId;
     }
 
-    /** The group's id, visible on the wire: of an ordinary group its Ed25519 public key. */
+    /**
+     * Returns the group's id, which is visible on the wire. For an ordinary group it is the group's Ed25519 public key.
+     */
     public Bytes subclusterId() {
         return subclusterId;
     }
 
-    /** The secret, also the seed of the group's Ed25519 key. */
+    /** Returns the shared secret, which is also the seed of the group's Ed25519 key. */
     public Bytes sharedKey() {
         return sharedKey;
     }

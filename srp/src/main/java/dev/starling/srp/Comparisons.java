@@ -17,58 +17,72 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When caches are compared: on first contact, periodically with a random neighbour, and for single packets. With peers that
- * take notes {@link Reconciliations} does it; with all others it is done here, by 16-ary summaries (§8). Equal buckets are skipped, {@link Handovers} takes what the other side lacks, and what comes in answer
- * is not multicast again.
+ * Runs anti-entropy between packet caches: on first contact, periodically with a random neighbour, and for single
+ * packets. {@link Reconciliations} compares with peers that support notes, and this class compares with all others by
+ * 16-ary summaries (§8). Equal buckets are skipped, {@link Handovers} pushes the packets that the other peer lacks, and
+ * packets received this way are not multicast again.
  *
- * <p>It never stands in the way of messages: one comparison with a peer at a time, none while own publications wait,
- * summaries paced and in the class of what is handed over.
+ * <p>Comparisons never delay messages. Only one runs per peer at a time, none starts while many local publications are
+ * queued, and summaries are paced and sent at the priority of pushed packets.
  */
 final class Comparisons {
     private static final long MS = 1_000_000L;
     private static final int DEPTH_MAX = 64;
-    /** Prefixes of this length belong to questions for a single packet, which are answered at once. */
+    /** The prefix length from which a summary counts as a request for a single packet and is answered immediately. */
     private static final int DEPTH_SINGLE = 12;
 
     private static final int SUMMARIES_PER_SECOND = 800;
     private static final int SUMMARIES_BURST = 64;
-    /** Own packets that wait to be published: with so many, comparing would find what is about to be sent anyway. */
+    /**
+     * The number of queued local packets above which comparisons are postponed, because they would only find packets
+     * that are about to be sent.
+     */
     private static final int PUBLISHING_MANY = 32;
 
     private static final long PUBLISHING_NS = 100 * MS;
-    /** How long after a packet that a peer has handed over more of them are expected. */
+    /** The time after a pushed packet in which further ones are expected from the same peer. */
     private static final long RECEIVING_NS = 300 * MS;
-    /** How long after a summary of ours packets from that peer may be the answer. */
+    /** The time after sending a summary in which packets from that peer count as a possible response. */
     private static final long ANSWER_NS = 600 * MS;
 
     private static final int HASH_BYTES = 20;
 
-    /** A difference of so many packets that stays, as between full caches, makes rounds rarer: down to one in so many. */
+    /**
+     * The size of a persistent difference, as between full caches, from which the interval between rounds backs off.
+     */
     private static final int STAYING_MANY = 32;
 
     private static final long UNSETTLED_NS = 600_000 * MS;
     private static final int ASKED_MAX = 8192;
     private static final int PATIENCE_MAX = 32;
     private static final int ROUNDS_FOR_A_MISS = 3;
-    /** One peer in so many compares after a packet that all its feeders have brought. */
+    /**
+     * After a packet that all its feeders delivered, a peer compares caches with a probability of one in this number.
+     */
     private static final int LOOKS_AFTER_OTHERS = 8;
 
-    /** Buckets of so few ids are told apart by trying their subsets; a level deeper, buckets of sixteen times as many are such. */
+    /**
+     * The largest bucket whose difference is found by trying all subsets of its ids. A bucket sixteen times as large
+     * splits into such buckets one level deeper.
+     */
     private static final int FEW = 7;
 
-    /** All times are covered: any newer since-time means the last six hours only (§8). */
+    /**
+     * The since-time that covers all packets. With any later time, a reference peer offers only the last six hours
+     * (§8).
+     */
     private static final Bytes SINCE = Bytes.utf8("1");
 
-    /** In usr3: this summary answers one of the same part, and is not itself answered with another. */
+    /** In usr3, marks a summary that responds to one for the same prefix and must not be answered with another. */
     private static final Bytes ANSWER = Bytes.utf8("starling/a");
 
     private static final List<@Nullable Bytes> NOTHING =
             Collections.unmodifiableList(new ArrayList<>(Collections.nCopies(CacheSummary.BUCKETS, null)));
 
-    /** Before a prefix that waits for its turn: the peer is to send all that it has there. */
+    /** Marks a queued prefix for which the peer should send all its packets. */
     private static final String ALL_OF = "*";
 
-    /** Is told what a peer holds. */
+    /** The callback that receives a peer's summary together with the local one. */
     interface Listener {
         void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours);
     }
@@ -80,7 +94,7 @@ final class Comparisons {
     private final Listener listener;
     final Reconciliations sketches;
     private final TokenBucket summaries = TokenBucket.perSecond(SUMMARIES_PER_SECOND, SUMMARIES_BURST);
-    /** Peers with which a comparison goes on, in turns. */
+    /** The peers with a comparison in progress, in round-robin order. */
     private final SequencedSet<Bytes> comparing = new LinkedHashSet<>();
 
     private final ExpiringMap<Bytes, Boolean> askedOfReference = new ExpiringMap<>(ASKED_MAX);
@@ -88,7 +102,10 @@ final class Comparisons {
     private int patience = 1;
     private final CatchUp catchUp = new CatchUp();
 
-    /** Is compared with when the source has ended or failed: it has what was lost on the way. */
+    /**
+     * A peer that was deferred during catch-up. It is compared with when the source has finished or failed, to recover
+     * lost packets.
+     */
     private @Nullable KnownPeer passedOver;
 
     private long roundNs = Long.MIN_VALUE;
@@ -121,16 +138,17 @@ final class Comparisons {
         return comparing.isEmpty() ? next : Math.min(next, summaries.nextNs(1));
     }
 
-    /** An own packet is on its way: for a while neighbours are compared with often. */
+    /** Shortens the comparison period for a while, because this peer has published a packet. */
     void active() {
         context.busy();
         hurry(context.config.repair().activeFor());
     }
 
     /**
-     * A packet was new.
+     * Handles a new packet.
      *
-     * @param fed whether feeders bring packets to us and all our neighbours: then their misses tell when to compare
+     * @param fed whether this peer and all its neighbours receive packets from feeders, in which case the feeders'
+     *     misses trigger comparisons instead
      */
     void accepted(boolean live, boolean fed) {
         context.busy();
@@ -143,7 +161,10 @@ final class Comparisons {
         }
     }
 
-    /** So many feeders have not brought a packet. Where all have, some peers still look after a neighbour whose feeders are all gone. */
+    /**
+     * Handles the number of feeders that failed to deliver a watched packet. If none failed, a few peers still compare,
+     * in case a neighbour has lost all its feeders.
+     */
     void missed(int feeders) {
         SrpConfig.Repair repair = context.config.repair();
         if (feeders > 0) {
@@ -206,7 +227,7 @@ final class Comparisons {
         }
     }
 
-    /** First contact: both caches are compared, as the reference does it. */
+    /** Compares the caches on first contact, as the reference implementation does. */
     void connected(KnownPeer peer) {
         if (context.config.repair().firstContactSync() && notLately(peer)) {
             begin(peer);
@@ -218,7 +239,7 @@ final class Comparisons {
                 || context.now() - peer.syncedNs >= context.config.repair().syncWindow();
     }
 
-    /** A peer has told the hash of its cache in a PONG. */
+    /** Handles the cache hash in a peer's PONG, and starts a comparison if it differs from the local one. */
     void summaryHash(KnownPeer peer, Bytes hash) {
         if (context.config.repair().antiEntropy()
                 && peer.direct()
@@ -230,19 +251,19 @@ final class Comparisons {
         }
     }
 
-    /** The own reachability is known: those who were met before are compared with now. */
+    /** Compares with the peers that connected before the local NAT type was known. */
     void ready() {
         context.peers.where(contacts::alive).forEach(this::connected);
     }
 
-    /** Compares with this peer, unless that is under way. */
+    /** Starts a comparison with the peer unless one is in progress. */
     void begin(KnownPeer peer) {
         begin(peer, /* drawn= */ false);
     }
 
     private void begin(KnownPeer peer, boolean drawn) {
         if (!context.ready() || goesOn(peer)) {
-            // While it is not ready the answers would be dropped, and not be sent again for a while.
+            // Until this peer is ready it would drop the responses, and they would not be resent for a while.
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {
@@ -258,9 +279,12 @@ final class Comparisons {
         }
     }
 
-    /** Where one that has come or asked is passed over, rounds come soon: the source may fail. */
+    /**
+     * Returns whether catch-up permits a comparison with the peer now. If a peer that connected or probed is deferred,
+     * the period is shortened, because the current source may fail.
+     */
     private boolean hasItsTurn(KnownPeer peer, boolean drawn) {
-        // Without rounds, one that is passed over would never be asked.
+        // Without periodic rounds, a deferred peer would never be compared with.
         if (!context.config.repair().antiEntropy()
                 || catchUp.admits(
                         peer.id, peer.packets - context.cache.packets(), drawn, context.now(), context.random())) {
@@ -291,7 +315,7 @@ final class Comparisons {
         }
     }
 
-    /** Whether this peer wants what others have kept, not only what it hears. */
+    /** Returns whether this peer wants the cached packets of others, in addition to live ones. */
     private boolean seeks() {
         return context.config.repair().firstContactSync()
                 || context.config.repair().antiEntropy();
@@ -309,15 +333,17 @@ final class Comparisons {
         nextWantedNs = Math.min(nextWantedNs, context.now() + PUBLISHING_NS);
     }
 
-    /** Asks one peer for one packet: an empty summary of all that has this id makes it push the packet. */
+    /**
+     * Requests one packet from one peer by sending an empty summary for its id, which makes the peer push the packet.
+     */
     void ask(KnownPeer peer, Bytes packetId) {
         CacheSummary nothing = CacheSummary.of(packetId.hex().substring(0, 2 * packetId.length() - 1), NOTHING);
         summarise(peer, nothing, SendClass.CONTROL);
     }
 
     /**
-     * Asks one peer whether it holds a packet that we hold: our summary of it with a made-up hash, which the peer answers
-     * with its own.
+     * Checks whether a peer holds a locally cached packet. It sends the local summary for that id with a random hash,
+     * which the peer answers with its own summary.
      */
     void question(KnownPeer peer, Bytes packetId) {
         int last = 2 * packetId.length() - 2;
@@ -354,7 +380,7 @@ final class Comparisons {
             return;
         }
         if (!peer.starling && !theirs.prefix().isEmpty() && theirs.prefix().length() < DEPTH_SINGLE) {
-            // It answers slowly, and a new comparison would ask for the same again.
+            // A reference peer responds slowly, and a new comparison would repeat the same requests.
             peer.syncedNs = context.now();
         }
         CacheSummary ours = context.cache.summary(theirs.prefix());
@@ -363,7 +389,8 @@ final class Comparisons {
             return;
         }
         if (!seeks() && theirs.prefix().length() < DEPTH_SINGLE) {
-            // It would be sent all that it lacks. Its own messages are asked for singly.
+            // Responding would make the peer push all packets that are missing here. Requests about single packets are
+            // still answered.
             return;
         }
         if (theirs.prefix().isEmpty() && publisher.waiting() > PUBLISHING_MANY) {
@@ -374,8 +401,9 @@ final class Comparisons {
     }
 
     /**
-     * Hands over what the peer lacks. If anything is missing here, our own summary of the same part asks for all of it at
-     * once, and the peer looks deeper where both hold something; otherwise we do.
+     * Queues the packets that the peer lacks. If packets are missing locally, the local summary for the same prefix
+     * requests all of them at once, and the peer descends into the buckets that both hold. Otherwise this peer
+     * descends.
      */
     private void settle(KnownPeer peer, CacheSummary theirs, CacheSummary ours, boolean answer) {
         boolean lacking = false;
@@ -410,8 +438,9 @@ final class Comparisons {
     }
 
     /**
-     * A reference peer answers a summary with one for each of its buckets, equal or not. Where its summaries of these buckets are the last
-     * that are needed, and many, one of ours gets them all; ours of each bucket would get those of the level below.
+     * Returns whether one summary of this prefix is cheaper than one for each differing bucket. A reference peer
+     * answers a summary with one for each of its buckets, equal or not. If those are the last level needed and many are
+     * needed, one summary fetches them all, whereas a summary per bucket would fetch the level below.
      */
     private boolean isLastButOne(CacheSummary theirs, CacheSummary ours) {
         int differing = 0;
@@ -427,7 +456,10 @@ final class Comparisons {
                 && !theirs.prefix().isEmpty();
     }
 
-    /** A bucket of few ids needs no summary: the peer has some of ours, or is asked for all of its own. False where there are more. */
+    /**
+     * Resolves a small bucket without a further summary: either the peer holds a subset of the local ids, or it is
+     * asked for all its packets. Returns false if the bucket is too large for this.
+     */
     private boolean settleFew(KnownPeer peer, String prefix, Bytes theirHash) {
         List<Bytes> ours = context.cache.under(prefix, FEW + 1);
         if (ours.size() > FEW) {
@@ -436,7 +468,8 @@ final class Comparisons {
         List<Bytes> lacking = CacheSummary.beyond(ours, theirHash);
         if (lacking == null) {
             differs(peer, ALL_OF + prefix);
-            // Where that has not helped, it has one that we do not take any more, and may lack any of ours.
+            // If that request did not help before, the peer holds a packet that is no longer accepted here, and it may
+            // lack any of the local ones.
             boolean again = !isFirstTime(peer, "?" + theirHash.hex(), UNSETTLED_NS);
             lacking = again ? ours : List.of();
         }
@@ -459,7 +492,10 @@ final class Comparisons {
         }
     }
 
-    /** At first contact both sides begin, and the same differences are found twice. */
+    /**
+     * Returns whether a prefix is new for this peer within the given time. On first contact both peers start a
+     * comparison and would find each difference twice.
+     */
     private boolean isFirstTime(KnownPeer peer, String prefix, long withinNs) {
         Bytes part = Bytes.concat(peer.id, Bytes.utf8(prefix));
         askedOfReference.expire(context.now());
@@ -491,12 +527,12 @@ final class Comparisons {
         }
     }
 
-    /** Whether a packet from this peer may be the answer to a summary of ours. */
+    /** Returns whether a packet from the peer may be a response to a recent summary. */
     boolean awaits(@Nullable KnownPeer peer) {
         return peer != null && context.now() < peer.syncAnswersUntilNs;
     }
 
-    /** A peer has handed over a packet. */
+    /** Records that the peer has pushed a packet. */
     void received(KnownPeer peer) {
         peer.comparison.received(context.now());
     }

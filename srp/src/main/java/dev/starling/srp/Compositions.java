@@ -9,12 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fragmented STREAM messages and QUERY answers, which are not cached: one buffer a sender and head (the reference has one in all),
- * each with a deadline, a few for each sender. The chain of ids is verified when all fragments are there.
+ * Reassembles fragmented STREAM messages and QUERY responses, which are not cached. There is one buffer per sender and
+ * head (the reference implementation has a single buffer), each with a deadline, and a limit per sender. The id chain
+ * is verified when all fragments have arrived.
  */
 final class Compositions {
     private static final int PER_SENDER_MAX = 8;
-    /** So long after its last new fragment a message is given up; and so long after its first, however slow the path. */
+    /** The idle timeout of a message, measured from its last new fragment. The next constant limits the total time. */
     private static final long OPEN_NS = 10_000_000_000L;
 
     private static final long OPEN_MAX_NS = 12 * OPEN_NS;
@@ -30,7 +31,7 @@ final class Compositions {
         }
     }
 
-    /** A whole message and its head. */
+    /** A reassembled message and its head. */
     record Whole(SrpPacket head, Bytes message) {}
 
     private final int fragmentsMax;
@@ -43,7 +44,7 @@ final class Compositions {
         open = new ExpiringMap<>(openMax);
     }
 
-    /** Whether another fragment of this packet's message may be taken. */
+    /** Returns whether another message from this sender may be started. */
     private boolean roomFor(Bytes sender, long nowNs) {
         open.expire(nowNs);
         int[] ofSender = {0};
@@ -52,14 +53,14 @@ final class Compositions {
     }
 
     /**
-     * Takes a head or a fragment.
+     * Adds a head or a fragment.
      *
-     * @return the message when it is whole; null while parts are missing
-     * @throws BadComposition when there is no room or the parts do not fit
+     * @return the message if it is now complete, otherwise null
+     * @throws BadComposition if a limit is reached or the fragments are inconsistent
      */
     @Nullable
     Whole add(SrpPacket packet, Bytes sender, long nowNs) throws BadComposition {
-        // With the sender: one who repeats another's head, or a part of it, does not spoil the other's message.
+        // The key includes the sender, so that a peer that replays part of another's message cannot corrupt it.
         Bytes headId = Bytes.concat(sender, packet.index() == 0 ? packet.packetId() : packet.previousId());
         if (packet.index() > fragmentsMax) {
             throw new BadComposition("index " + packet.index());
@@ -67,7 +68,7 @@ final class Compositions {
         Composition composition = open.get(headId, nowNs);
         if (composition == null) {
             if (!roomFor(sender, nowNs)) {
-                throw new BadComposition("too many open");
+                throw new BadComposition("too many incomplete messages");
             }
             composition = new Composition(sender, nowNs + OPEN_MAX_NS);
             open.put(headId, composition, nowNs + OPEN_NS);
@@ -106,7 +107,7 @@ final class Compositions {
         return new Whole(head, Fragments.compose(numbers, fragments));
     }
 
-    /** Fragments that cannot become a message. */
+    /** Signals that fragments cannot be reassembled into a message. */
     static final class BadComposition extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -21,11 +21,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PING and PONG: first contact, proof that a peer is where it says (return routability), and the end of a
- * connection (§5, §6 onConnection).
+ * Handles PING and PONG: first contact, address validation by return routability, and the end of connections (§5, §6
+ * onConnection).
  *
- * <p>A peer is DIRECT only after it has returned an unpredictable ping id that was sent to its endpoint. A proven
- * endpoint stays until it falls silent: one forged ping does not move it (§16).
+ * <p>A peer becomes DIRECT only after it has echoed an unpredictable ping id that was sent to its endpoint. A validated
+ * endpoint is used until it falls silent, so a single forged ping cannot redirect a peer's traffic (§16).
  */
 final class Contacts {
     private static final long MS = 1_000_000L;
@@ -33,27 +33,27 @@ final class Contacts {
     private static final int PENDING_MAX = 4096;
     private static final int CHALLENGED_MAX = 1024;
     private static final long PENDING_NS = 5 * SECOND;
-    /** Unanswered heartbeats after which a peer gets no packets. */
+    /** The number of unanswered heartbeats after which a peer gets no more packets. */
     private static final int SUSPECT_AFTER = 2;
 
-    /** Of the connections that are accepted beyond those sought, one network has at most half. */
+    /** The divisor of the connection limit that gives the share of one network; it may hold at most half. */
     private static final int NETWORK_SHARE = 2;
 
-    /** Why a ping was sent. */
+    /** The reason for which a ping was sent. */
     private enum Purpose {
         USUAL,
-        /** To a peer that counts as indexed unless it says otherwise. */
+        /** A ping to a bootstrap peer, which counts as indexed unless it states otherwise. */
         BOOTSTRAP,
-        /** It had no room to tell our groups. */
+        /** An address challenge, which is too small to carry the local groups. */
         CHALLENGE,
-        /** No connection follows from its answer. */
+        /** A reachability probe, whose response does not create a connection. */
         LOOK
     }
 
     /**
-     * A ping that waits for its pong.
+     * A ping that awaits its pong.
      *
-     * @param mark where it measures the path
+     * @param mark the congestion controller's mark if the ping measures the path, otherwise null
      */
     private record PendingPing(Endpoint to, int socket, Purpose purpose, long atNs, Pace.@Nullable Mark mark) {
         boolean bootstrap() {
@@ -61,26 +61,26 @@ final class Contacts {
         }
     }
 
-    /** What others do about connections. */
+    /** The callbacks for connection events. */
     interface Listener {
-        /** First contact, or a proxied peer became direct. */
+        /** Reports that a new or proxied peer is now directly connected. */
         void connected(KnownPeer peer);
 
         void disconnected(KnownPeer peer);
 
-        /** There is no room for a proven peer any more: it is to learn of others. */
+        /** Reports that a validated peer has no slot in the table and should be introduced to others. */
         void outplaced(KnownPeer peer);
 
-        /** A peer has enough connections and wants none of ours. */
+        /** Reports that a peer has refused a connection because it has enough. */
         void refused(Bytes peerId);
 
-        /** One that was only looked for has answered. */
+        /** Reports that a peer has responded to a reachability probe. */
         void found(Bytes peerId, Endpoint at, boolean sameCache);
 
-        /** Others see us at another address than before. */
+        /** Reports that a peer observes this peer at a different address than before. */
         void seenElsewhere();
 
-        /** A peer has told the hash of its whole cache. */
+        /** Reports the hash of a peer's whole cache. */
         void summaryHash(KnownPeer peer, Bytes hash);
     }
 
@@ -110,19 +110,19 @@ final class Contacts {
         reflection = value;
     }
 
-    /** Whether packets may be relayed to it: proven, and not failing to answer. */
+    /** Returns whether packets may be relayed to the peer, because it is validated and responsive. */
     boolean alive(KnownPeer peer) {
         return peer.direct()
                 && peer.heardSince(context.now() - 4 * context.config.timers().keepalive())
                 && (peer.unanswered < SUSPECT_AFTER || peer.elsewhere != null);
     }
 
-    /** A connection ping, by which peers get to know each other; {@code pingId} comes back in the pong. */
+    /** Builds a connection request. The pong echoes {@code pingId}. */
     SrpPacket connectionPing(String pingId) {
         return connectionPing(pingId, context.groups.ids().stream().findFirst().orElse(null), memberships.need(null));
     }
 
-    /** The same for the sake of a group. */
+    /** Builds a connection request that names the group for which the connection is wanted. */
     SrpPacket connectionPing(String pingId, GroupId group) {
         return connectionPing(pingId, group, memberships.need(group));
     }
@@ -152,7 +152,10 @@ final class Contacts {
                 .usr4(context.mark());
     }
 
-    /** Asks whether somebody is there. It tells no NAT type, so neither kind of peer takes it for a connection. */
+    /**
+     * Builds a reachability probe. It has no NAT type, so neither Starling nor reference peers treat it as a connection
+     * request.
+     */
     SrpPacket lookingPing(Endpoint to) {
         SrpBody.Ping body = new PingBuilder(context.selfId)
                 .isConnection(true)
@@ -167,13 +170,13 @@ final class Contacts {
                 .build();
     }
 
-    /** Remembers a ping so that its pong counts as proof; returns the id to send. */
+    /** Registers an outgoing ping, so that its pong validates the address, and returns the ping id to send. */
     String expectPong(Endpoint to, int socket, boolean bootstrap) {
         return expectPong(
                 new PendingPing(to, socket, bootstrap ? Purpose.BOOTSTRAP : Purpose.USUAL, context.now(), null));
     }
 
-    /** The same for a ping that measures the path. */
+    /** Registers an outgoing ping that measures the path, and returns the ping id to send. */
     String expectPong(KnownPeer peer, Pace.Mark mark) {
         return expectPong(new PendingPing(peer.endpoint, peer.socket, Purpose.USUAL, context.now(), mark));
     }
@@ -184,7 +187,7 @@ final class Contacts {
         return id;
     }
 
-    /** Announces ourselves to everybody we know, as after finding out the NAT type. */
+    /** Sends a connection request to all directly connected peers, for example after the NAT type was detected. */
     void announce() {
         for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
             context.send(peer, connectionPing(expectPong(peer.endpoint, peer.socket, false)), SendClass.CONTROL);
@@ -207,7 +210,7 @@ final class Contacts {
             }
             known.lonely = Memberships.lonely(packet);
             if (known.choosesFeeders) {
-                // Our answer is our sign of life.
+                // The pong counts as this peer's keep-alive.
                 known.sentNs = context.now();
             }
             if (!isReflection && !isConnection && !known.starling) {
@@ -223,7 +226,7 @@ final class Contacts {
             context.reject(SrpRejection.ENOUGH_PEERS, "connections");
             return;
         }
-        // A plain ping of somebody we do not count as connected says that it counts us: mend that, too.
+        // A plain ping from an unconnected peer shows that it considers itself connected, so challenge it too.
         if (!isReflection && nat != null && NatType.valid(nat)) {
             if (newcomer) {
                 challenge(from, socket);
@@ -234,9 +237,9 @@ final class Contacts {
     }
 
     /**
-     * Whether no more connections are taken from those who understand it. Peers behind hard NATs, who can reach few others,
-     * still find a place, and so do newcomers and the first members of an own group. Those who are being asked to prove
-     * themselves have theirs already.
+     * Returns whether to refuse a connection from a peer that understands refusals. The limit is higher for peers
+     * behind hard NATs, which can reach few others, for peers with few connections, and for the first members of a
+     * joined group. Peers with a pending challenge count as connected.
      */
     private boolean enough(Endpoint from, SrpPacket ping, int natOfNewcomer) {
         if (context.setup.indexed()) {
@@ -255,7 +258,10 @@ final class Contacts {
         return context.peers.neighbours() + challenged.size() >= max || crowded(from, max / NETWORK_SHARE);
     }
 
-    /** Whether the network of this endpoint has so many places already; our own, and whom the user named, are not limited. */
+    /**
+     * Returns whether the endpoint's network already has the given number of connections. The local network and
+     * configured peers are exempt.
+     */
     private boolean crowded(Endpoint at, int places) {
         return context.peers.inNetworkOf(at.ip()) >= places
                 && !context.budget.isTrusted(at)
@@ -285,7 +291,7 @@ final class Contacts {
         if (isReflection) {
             body.isReflection(true);
         } else if (context.natBits != 0) {
-            // Never a null: the reference's receivers refuse it (§4 S).
+            // Never send null, which reference peers reject (§4 S).
             body.natType(context.natBits);
         }
         if (meeting) {
@@ -316,7 +322,10 @@ final class Contacts {
         return false;
     }
 
-    /** To an address that has proven nothing, and twice for one question, an answer goes as small as can be. */
+    /**
+     * Builds a pong. It is made as small as possible for an unvalidated address and for a reflection, which gets two
+     * responses.
+     */
     private SrpPacket.Builder pong(SrpBody.Pong body, boolean small) {
         return context.control(SrpType.PONG, body)
                 .clusterId(context.setup.clusterId())
@@ -324,7 +333,7 @@ final class Contacts {
                 .usr4(context.mark());
     }
 
-    /** Asks an endpoint to prove itself, at most twice a second; within the amplification budget. */
+    /** Sends an address challenge to an endpoint, at most twice per second and within the amplification limit. */
     void challenge(Endpoint from, int socket) {
         if (challenged.get(from, context.now()) != null) {
             return;
@@ -364,7 +373,7 @@ final class Contacts {
                 return;
             }
             if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.marked(packet) && !ping.bootstrap()) {
-                context.reject(SrpRejection.ENOUGH_PEERS, "they have enough");
+                context.reject(SrpRejection.ENOUGH_PEERS, "refused by the peer");
                 listener.refused(pong.responderPeerId());
                 return;
             }
@@ -386,7 +395,7 @@ final class Contacts {
             return;
         }
         if (ping != null) {
-            // It got our ping but answers from elsewhere: that place has to prove itself, too.
+            // The peer received the ping but responds from another endpoint, which must be validated too.
             challenge(from, socket);
             return;
         }
@@ -410,7 +419,7 @@ final class Contacts {
                 && current.isElsewhere(new Endpoint(address, port));
     }
 
-    /** Whoever holds an id with a worse proof gives it up at once. */
+    /** Drops the peer that currently holds the id if its identity proof is weaker. */
     private void yieldTo(Bytes id, Endpoint at, Proof proof) {
         KnownPeer holder = context.peers.get(id);
         if (holder != null && holder.direct() && !holder.endpoint.equals(at) && holder.proof.compareTo(proof) < 0) {
@@ -457,7 +466,8 @@ final class Contacts {
             context.emit(new SrpEvent.Connected(peer.id, from, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
             listener.connected(peer);
             if (context.natBits != 0 && !Boolean.TRUE.equals(pong.isConnection())) {
-                // Our ping went out before we knew our own type, so it was not taken for a connection.
+                // The ping was sent before the local NAT type was known, so the peer did not treat it as a connection
+                // request.
                 context.send(peer, connectionPing(expectPong(from, socket, false)), SendClass.CONTROL);
             } else if (ping.purpose() == Purpose.CHALLENGE
                     && peer.starling
@@ -471,12 +481,13 @@ final class Contacts {
     }
 
     /**
-     * The peer in the table, taken in if it is new. A full table makes room: first whoever is not directly connected, then the
-     * longest known of a network that has more than its share; an indexed peer, which is there for newcomers, lets the
-     * longest known of all go. A peer that has to go learns of others, and is taken in again when it next asks.
+     * Returns the table entry for a peer, adding it if necessary. A full table first evicts a peer that is not directly
+     * connected, then the oldest peer of a network that exceeds its share. An indexed peer, which exists to serve new
+     * peers, finally evicts its oldest peer. An evicted peer is introduced to others and is admitted again on its next
+     * request.
      *
-     * @param proven whether it has proven its address; others take no place of one that has
-     * @return null when there is no room
+     * @param proven whether the peer's address is validated; an unvalidated peer never displaces a validated one
+     * @return the entry, or null if no slot is available
      */
     @Nullable
     KnownPeer admit(Bytes id, Endpoint at, boolean proven) {
@@ -496,7 +507,7 @@ final class Contacts {
         }
         if (leaving.direct()) {
             context.abandon(leaving.endpoint);
-            context.reject(SrpRejection.ENOUGH_PEERS, "made room for another");
+            context.reject(SrpRejection.ENOUGH_PEERS, "evicted for another peer");
             listener.outplaced(leaving);
         }
         drop(leaving);
@@ -510,30 +521,33 @@ final class Contacts {
         }
     }
 
-    /** Any datagram from its endpoint is a sign of life. */
+    /** Records that a datagram has arrived from the peer's endpoint, which counts as a keep-alive. */
     void alive(KnownPeer peer, long nowNs) {
         peer.heardNs = nowNs;
         peer.unanswered = 0;
     }
 
-    /** A packet of its own making, not one that it relays, also tells its groups and whether it is one of ours. */
+    /**
+     * Handles a packet that the peer itself created. Unlike a relayed packet, it also shows the peer's groups and
+     * whether it is a Starling peer.
+     */
     private void heard(KnownPeer peer, SrpPacket packet) {
         alive(peer, context.now());
         memberships.told(peer, packet);
         if (SrpContext.marked(packet)) {
             peer.starling = true;
-            // A named peer counts as indexed unless it says otherwise.
+            // A bootstrap peer counts as indexed unless it states otherwise.
             context.peers.indexed(peer, packet.usr4().equals(SrpContext.MARK_INDEXED));
         }
     }
 
-    /** Gives back the memory of pings that were never answered. */
+    /** Removes the expired pings and challenges. */
     void expire() {
         pending.expire(context.now());
         challenged.expire(context.now());
     }
 
-    /** Ends the connection. */
+    /** Ends the connection to a peer. */
     void drop(KnownPeer peer) {
         peer.unanswered = 0;
         greetings.gone(peer);
@@ -550,7 +564,7 @@ final class Contacts {
         }
     }
 
-    /** Forgets all connections, as after a change of network. */
+    /** Drops all connections, for example after a network change. */
     void forgetAll() {
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
             drop(peer);

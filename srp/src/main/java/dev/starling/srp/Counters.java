@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What has happened, by name; bounded, since the names are. */
+/** The counters of an SRP peer. Their number is bounded, because the set of names is fixed. */
 final class Counters {
     private static final SrpType[] TYPES = SrpType.values();
     private static final SrpRejection[] REASONS = SrpRejection.values();
@@ -57,7 +57,7 @@ final class Counters {
         return rejected[reason.ordinal()];
     }
 
-    /** All of them; those of types and reasons that are zero are left out. */
+    /** Returns all counters by name. Except for the byte counters, those that are zero are omitted. */
     SortedMap<String, Long> snapshot() {
         SortedMap<String, Long> all = new TreeMap<>();
         for (int type = 0; type < TYPES.length; type++) {

@@ -10,14 +10,17 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** Messages beyond one packet: a head, then fragments that are chained by their ids (docs/protocol/srp.md §2). */
+/**
+ * Splits and joins messages that exceed one packet. Such a message consists of a head and of fragments that are chained
+ * by their ids (docs/protocol/srp.md §2).
+ */
 final class Fragments {
-    /** The {@code meta} of a message whose application gives none, as the reference writes it. */
+    /** The {@code meta} that the reference implementation writes if the application supplies none. */
     static final Bytes NO_META = Bytes.utf8("{}");
 
     private static final int DISTINCTION_BYTES = 8;
 
-    /** The end of {@code meta} and the key after it, as every sender writes them. */
+    /** The end of {@code meta} and the following key, as every sender writes them. */
     private static final String TS_AFTER_META = "},\"ts\":";
 
     private static final int BYTES_EACH = SrpPacket.MESSAGE_MAX;
@@ -25,23 +28,23 @@ final class Fragments {
     private Fragments() {}
 
     /**
-     * What a head announces.
+     * The fields of a head.
      *
-     * @param size bytes of the whole message, at least 1 and at most {@code indexes}·1024
-     * @param indexes how many fragments follow, at least 1
-     * @param tsMs milliseconds since 1970 at the sender; 0 where it names none
+     * @param size the message size in bytes, from 1 to {@code indexes}·1024
+     * @param indexes the number of fragments that follow, at least 1
+     * @param tsMs the sender's time in milliseconds since 1970, or 0 if it is absent
      */
     record Head(long size, int indexes, long tsMs) {}
 
     /**
-     * The packets of a message: a single one where it fits, else a head and its fragments.
+     * Returns the packets of a message: a single packet if it fits, otherwise a head and its fragments.
      *
-     * @param template everything but index, packetId and message: its previousId goes to the head, its nextId to the
-     *     last packet, all else to every packet
-     * @param sealed the message as it goes onto the wire
-     * @param tsMs milliseconds since 1970
-     * @param metaJson a JSON object in ASCII; does not show in a single packet
-     * @throws IllegalArgumentException when the head would not fit into a packet
+     * @param template supplies all fields except index, packetId and message; its previousId goes to the head, its
+     *     nextId to the last packet, and the rest to every packet
+     * @param sealed the message as it is sent on the wire
+     * @param tsMs the time in milliseconds since 1970
+     * @param metaJson a JSON object in ASCII, which is unused for a single packet
+     * @throws IllegalArgumentException if the head does not fit into a packet
      */
     static List<SrpPacket> cut(SrpPacket template, Bytes sealed, long tsMs, Bytes metaJson) {
         if (sealed.length() <= BYTES_EACH) {
@@ -70,15 +73,16 @@ final class Fragments {
     }
 
     /**
-     * A {@code meta} that no other message has. A head's id is made over its text, which without it is the same for any
-     * two messages of one size and one millisecond, so that the second would be lost as a duplicate.
+     * Returns a {@code meta} that is unique to the message. A head's id is the hash of its text, so without this, two
+     * messages of the same size in the same millisecond would get the same id and the second would be dropped as a
+     * duplicate.
      */
     static Bytes distinctMeta(Bytes sealed) {
         return Bytes.utf8("{\"id\":\""
                 + PacketIds.first(sealed).slice(0, DISTINCTION_BYTES).hex() + "\"}");
     }
 
-    /** The head's JSON, then the slices. */
+    /** Returns the packet bodies: the head's JSON followed by the slices of the message. */
     private static List<Bytes> bodies(Bytes sealed, long tsMs, Bytes metaJson) {
         int count = (sealed.length() + BYTES_EACH - 1) / BYTES_EACH;
         Bytes head = Bytes.concat(
@@ -98,11 +102,11 @@ final class Fragments {
     }
 
     /**
-     * The head as its sender made it. A reference peer that has composed a message writes {@code ts} into the {@code
-     * meta} of the head that it keeps, and from then on sends the changed text under the old id
-     * (docs/protocol/srp.md §2). The id proves the text without that addition.
+     * Restores a head to the form that its sender created. A reference peer that has reassembled a message adds
+     * {@code ts} to the {@code meta} of its cached head, and then relays the changed text under the old id
+     * (docs/protocol/srp.md §2). The id verifies the text without that addition.
      *
-     * @return a packet whose id belongs to its message, or {@code packet} itself where that cannot be had
+     * @return a packet whose id matches its message, or {@code packet} itself if it cannot be restored
      */
     static SrpPacket original(SrpPacket packet) {
         if (packet.index() != 0 || packet.packetId().equals(PacketIds.first(packet.message()))) {
@@ -128,10 +132,11 @@ final class Fragments {
     }
 
     /**
-     * Reads the body of a packet with index 0; other keys are ignored, as nothing is known of them.
+     * Parses the body of a packet with index 0, ignoring unknown keys.
      *
-     * @param fragmentsMax the most fragments that are worth collecting
-     * @return null when it is malformed, has no {@code meta}, or announces a size that its fragments cannot have
+     * @param fragmentsMax the maximum number of fragments to accept
+     * @return the head, or null if it is malformed, lacks {@code meta}, or announces a size that its fragments cannot
+     *     hold
      */
     static @Nullable Head head(Bytes message, int fragmentsMax) {
         boolean meta = false;
@@ -163,7 +168,7 @@ final class Fragments {
         return sound && size <= indexes * BYTES_EACH ? new Head(size, (int) indexes, tsMs) : null;
     }
 
-    /** A whole number from 0 on that JavaScript holds exactly, or −1. */
+    /** Returns the current token as a non-negative integer of at most 16 digits, as JavaScript writes them, or −1. */
     private static long whole(JsonParser parser, JsonToken token) {
         if (token != JsonToken.VALUE_NUMBER_INT || parser.getStringLength() > 16) {
             return -1;
@@ -172,9 +177,9 @@ final class Fragments {
     }
 
     /**
-     * The message that a head and its fragments make, cut or filled up with zeros to the announced size.
+     * Joins the fragments into the message, truncated or zero-padded to the announced size.
      *
-     * @param fragmentsByIndex the packets with index 1…{@code head.indexes()}, in this order, each once
+     * @param fragmentsByIndex the packets with index 1…{@code head.indexes()}, in this order and without duplicates
      */
     static Bytes compose(Head head, List<SrpPacket> fragmentsByIndex) {
         byte[] whole = new byte[Math.toIntExact(head.size())];

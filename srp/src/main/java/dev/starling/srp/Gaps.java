@@ -11,16 +11,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packets that are known to exist because others link to them (previousId, nextId): asked for from the peer that sent the
- * link, then from other neighbours. Starling peers are asked by QUERY, reference peers by SYNC, whose answer leaves their
- * stored packet as it is (§10 S).
+ * Requests missing packets whose existence is known because other packets link to them by previousId or nextId. The
+ * peer that sent the link is asked first, then other neighbours. Starling peers are asked by QUERY. Reference peers are
+ * asked by SYNC, because a QUERY would modify their cached packet (§10 S).
  */
 final class Gaps {
     private static final long MS = 1_000_000L;
     private static final int ID_LENGTH = 32;
     private static final int GAPS_MAX = 4096;
     private static final int ASKED_AT_ONCE = 128;
-    /** Packets in flight overtake each other: the first question waits this long, the others longer. */
+    /** The delays before the successive requests. The first one allows for reordering of packets in flight. */
     private static final long[] DELAYS_NS = {400 * MS, 700 * MS, 1500 * MS, 4000 * MS};
 
     private static final long ANSWERED_NS = 100 * MS;
@@ -58,20 +58,21 @@ final class Gaps {
     }
 
     /**
-     * A packet has just come, and is no gap any more. Looks at its links: at all of them if its group is read here, else at those between
-     * the fragments of a message, without which it could not be kept whole for others.
+     * Closes the gap of a packet that has arrived, and records the gaps that its links reveal. For a joined group, all
+     * links are followed. For other groups only the links between fragments are, so that the message can be cached
+     * completely for other peers.
      */
     void linked(SrpPacket packet, Origin origin) {
         boolean asked = gaps.remove(packet.packetId()) != null;
         if (!context.config.repair().gaps()) {
             if (asked && packet.index() >= 0) {
-                // The application has asked for the message, not for its head.
+                // The application requested the whole message, not only its head.
                 note(packet.nextId(), origin.from(), 0);
             }
             return;
         }
         boolean read = context.groups.joined(packet);
-        // What was asked for is not overtaken by its successor: nothing else is on its way.
+        // After a requested packet no others are in flight, so there is no reordering to wait for.
         long delayNs = origin.live() ? DELAYS_NS[0] : ANSWERED_NS;
         if (read || packet.index() > 0) {
             note(context.followedBy(packet), origin.from(), delayNs);
@@ -96,7 +97,7 @@ final class Gaps {
         nextNs = Math.min(nextNs, context.now() + delayNs);
     }
 
-    /** Asks for a packet now, because the application wants it. */
+    /** Requests a message immediately on behalf of the application. */
     void fetch(Bytes messageId) {
         Bytes packetId = publishHandler.firstMissing(messageId);
         if (packetId.length() == ID_LENGTH && !publishHandler.knows(packetId) && gaps.size() < GAPS_MAX) {

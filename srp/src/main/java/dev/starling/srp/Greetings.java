@@ -15,15 +15,18 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What PING and PONG say between Starling peers beyond version 6 (§17): that notes are understood, the token that these need, who feeds
- * whom, and the proof that an id belongs to a key.
+ * Handles the extensions to version 6 that Starling peers carry in PING and PONG (§17): support for notes and the token
+ * that they require, feeder selection, and the proof that a peer id belongs to a key.
  */
 final class Greetings {
-    /** So long an id that was proven is not given to somebody without its key. */
+    /** The time for which an id that was proven by its key is refused to peers without that key. */
     private static final long KEYED_NS = 3600 * 1_000_000_000L;
 
     private static final int KEYED_SHARE = 4;
-    /** A proof may not show the place before both sides know their addresses; with some routers it never does. */
+    /**
+     * The maximum number of repeated requests for a proof that includes the addresses. Such a proof may fail until both
+     * peers know their public addresses, and behind some routers it never succeeds.
+     */
     private static final int ASKS_MAX = 3;
 
     private static final int SECRET_BYTES = 16;
@@ -31,7 +34,9 @@ final class Greetings {
     private final SrpContext context;
     private final Feeds feeds;
     private final ExpiringMap<Bytes, Boolean> keyed;
-    /** The same in every life: neighbours that do not notice a restart go on with the tokens that they have. */
+    /**
+     * The key for tokens. It is the same in every run, so the tokens of neighbours that miss a restart remain valid.
+     */
     private final byte[] secret;
 
     Greetings(SrpContext context, Feeds feeds) {
@@ -48,12 +53,12 @@ final class Greetings {
         return feeds.chooses() ? Greeting.CHOOSES_FEEDERS : 0;
     }
 
-    /** For a ping to somebody who is not connected. */
+    /** Returns the extension field for a ping to an unconnected peer, which requests an identity proof. */
     Bytes first() {
         return Greeting.ofPing(flags() | Greeting.PROVE);
     }
 
-    /** For a heartbeat. */
+    /** Returns the extension field for a heartbeat. */
     Bytes again(KnownPeer peer) {
         if (peer.takesNotes() && peer.proof != Proof.PLACED && peer.proofsAsked < ASKS_MAX) {
             peer.proofsAsked++;
@@ -62,18 +67,24 @@ final class Greetings {
         return Greeting.ofPing(flags());
     }
 
-    /** For a ping that measures the path. */
+    /** Returns the extension field for a ping that measures the path. */
     Bytes counting() {
         return Greeting.ofPing(flags() | Greeting.COUNT);
     }
 
-    /** Whether a ping is such a one. They come while packets do, and the hash of a cache that has just changed takes long: their pongs have none. */
+    /**
+     * Returns whether a ping measures the path. Such pings arrive while the cache is changing, which makes its hash
+     * expensive, so their pongs omit the hash.
+     */
     static boolean measures(SrpPacket ping) {
         Greeting greeting = Greeting.decode(ping.usr1());
         return greeting != null && greeting.has(Greeting.COUNT);
     }
 
-    /** What notes from this endpoint have to begin with: who forges it as a source never learns that. */
+    /**
+     * Returns the token with which notes from this endpoint must begin. An attacker that spoofs the endpoint never
+     * learns it.
+     */
     long tokenFor(Endpoint from) {
         byte[] port = {(byte) (from.port() >> 8), (byte) from.port()};
         long hash = ByteBuffer.wrap(Hashes.sha256(secret, port, from.ip().toArray()))
@@ -81,7 +92,7 @@ final class Greetings {
         return hash >>> (Long.SIZE - Byte.SIZE * Note.TOKEN_BYTES) | 1;
     }
 
-    /** Puts into a pong what its ping has asked for. */
+    /** Adds the extension fields that a ping has requested to its pong. */
     void answer(SrpPacket.Builder pong, Endpoint to, SrpPacket packet, SrpBody.Ping ping) {
         Greeting asked = Greeting.decode(packet.usr1());
         String pingId = ping.pingId();
@@ -106,7 +117,10 @@ final class Greetings {
         return own == null ? IpAddress.ANY : own.ip();
     }
 
-    /** How far a pong that returns our ping id proves its sender's id; null, and counted, where that id is not the sender's to take. */
+    /**
+     * Returns the level of identity proof in a pong that echoes a pending ping id. Returns null and counts a rejection
+     * if the sender may not use its claimed id.
+     */
     @Nullable
     Proof proofOf(Endpoint from, SrpPacket packet, SrpBody.Pong pong, String pingId) {
         Bytes id = pong.responderPeerId();
@@ -132,7 +146,7 @@ final class Greetings {
         return null;
     }
 
-    /** Takes what a connected peer tells in a pong that returns our ping id. */
+    /** Applies the extension fields of a connected peer's pong that echoes a pending ping id. */
     void told(KnownPeer peer, SrpPacket pong, Proof proof) {
         Greeting greeting = SrpContext.marked(pong) ? Greeting.decode(pong.usr1()) : null;
         peer.proof = proof;
@@ -143,7 +157,7 @@ final class Greetings {
         feeds.feed(peer, greeting != null && peer.takesNotes() && greeting.has(Greeting.FEED_ME));
     }
 
-    /** A peer is no longer connected: its id stays its key's for a while. */
+    /** Clears the state of a disconnected peer. A proven id stays reserved for its key for a while. */
     void gone(KnownPeer peer) {
         if (peer.proof != Proof.NONE) {
             keyed.expire(context.now());

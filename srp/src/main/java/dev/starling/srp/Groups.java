@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that were joined, with their derived keys. The same secret under two names makes two groups. */
+/** The groups that this peer has joined, with their derived keys. The same secret under two names yields two groups. */
 final class Groups {
-    /** One group, and what only a strict one has. */
+    /** A group's keys and cipher, plus the additional state of a strict group. */
     record Group(
             ClusterKeys keys, GroupCipher cipher, @Nullable Strict strict) {
         Group(ClusterKeys keys) {
@@ -31,9 +31,14 @@ final class Groups {
         }
     }
 
-    /** @param direct a window of their own for messages to us alone, which would push the others out */
+    /**
+     * The cipher and replay windows of a strict group.
+     *
+     * @param direct a separate window for messages addressed to this peer, which would otherwise evict the published
+     *     ones
+     */
     record Strict(StrictSeal seal, ReplayWindow published, ReplayWindow direct) {
-        /** A published letter is our own, or has been here before. */
+        /** Marks a published message as seen, because this peer wrote it or received it earlier. */
         void know(Bytes sealed) {
             Bytes name = seal.name(sealed);
             if (name != null) {
@@ -45,7 +50,7 @@ final class Groups {
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
     private Bytes marks = GroupMarks.of(List.of());
 
-    /** The group that a packet names. */
+    /** Returns the id of the group that a packet names. */
     static GroupId idOf(SrpPacket packet) {
         return new GroupId(packet.clusterId(), packet.subclusterId());
     }
@@ -58,7 +63,7 @@ final class Groups {
         return new GroupCipher(keys.sharedKey(), keys.subclusterId());
     }
 
-    /** Returns false when it was joined already. */
+    /** Joins a group. Returns false if it was already joined. */
     boolean join(ClusterKeys keys) {
         if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
             return false;
@@ -67,7 +72,7 @@ final class Groups {
         return true;
     }
 
-    /** Returns false when it was not joined. */
+    /** Leaves a group. Returns false if it was not joined. */
     boolean leave(GroupId id) {
         if (byId.remove(id) == null) {
             return false;
@@ -76,24 +81,24 @@ final class Groups {
         return true;
     }
 
-    /** What others are told of them. */
+    /** Returns the Bloom filter of the joined groups, which is sent to other peers. */
     Bytes marks() {
         return marks;
     }
 
-    /** The group that a packet is for; null when it was not joined. */
+    /** Returns the group of a packet, or null if it is not joined. */
     @Nullable
     Group get(SrpPacket packet) {
         return byId.get(idOf(packet));
     }
 
-    /** The group of these keys, joined or not. */
+    /** Returns the group for these keys, whether or not it is joined. */
     Group of(ClusterKeys keys) {
         Group joined = byId.get(idOf(keys));
         return joined == null ? new Group(keys) : joined;
     }
 
-    /** Whether the group that a packet is for was joined. */
+    /** Returns whether the group of a packet is joined. */
     boolean joined(SrpPacket packet) {
         return joined(idOf(packet));
     }
@@ -102,7 +107,7 @@ final class Groups {
         return byId.containsKey(id);
     }
 
-    /** Whether any group of this cluster was joined. */
+    /** Returns whether any group of this cluster is joined. */
     boolean inCluster(Bytes clusterId) {
         for (GroupId id : byId.keySet()) {
             if (id.clusterId().equals(clusterId)) {

@@ -15,12 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Packets for peers that lack them, as a comparison of caches has shown (docs/protocol/srp.md §8). Each peer gets them
- * in the order in which they came here, so that fragments follow their heads and the oldest messages come first; the
- * peers have their turns, and everything else that is to be sent goes first.
+ * Pushes the packets that a cache comparison has found missing at other peers (docs/protocol/srp.md §8). Each peer gets
+ * its packets in the order in which they were cached here, so fragments follow their heads and the oldest messages come
+ * first. Peers are served round-robin, and other messages have priority.
  */
 final class Handovers {
-    /** In usr4 of a PUBLISH between Starling peers: this one is handed over, not spreading. Taken out on arrival. */
+    /**
+     * In usr4 of a PUBLISH between Starling peers, marks a packet that is pushed by a comparison rather than spreading.
+     * The receiver removes the mark.
+     */
     static final Bytes MARK = Bytes.utf8("starling/h");
 
     private static final long MS = 1_000_000L;
@@ -28,30 +31,44 @@ final class Handovers {
     private static final int OFFERED_MAX = 32_768;
     private static final int AT_ONCE = 2048;
     private static final long PACE_NS = 5 * MS;
-    /** Differences are found in the order of ids: a moment later they can be sent in the order of their age. */
+    /**
+     * The delay before sending. Differences are found in id order, and collecting them briefly allows sending them
+     * oldest first.
+     */
     private static final long GATHER_NS = 20 * MS;
-    /** A peer that shows that it still lacks a packet gets it again after this time, then after four times as long … */
+    /**
+     * The initial backoff before a packet is pushed again to a peer that still lacks it. It quadruples with each
+     * attempt.
+     */
     private static final long AGAIN_NS = 20_000 * MS;
 
-    /** Who takes notes gets it once sooner: a datagram is lost more often than it is refused. */
+    /** The earlier first retry for a peer that supports notes, because a datagram is more often lost than refused. */
     private static final long LOST_NS = 2000 * MS;
 
     private static final long AGAIN_MAX_NS = 6L * 3600 * 1000 * MS;
-    /** So long a packet that was published to a peer may be on its way. */
+    /** The time for which a packet that was published to a peer is assumed to be in flight. */
     private static final long UNDER_WAY_NS = 1000 * MS;
 
-    /** So long feeders take to bring everybody what we have got. */
+    /** The time that feeders usually take to deliver a new packet to all peers. */
     private static final long FEEDING_NS = 400 * MS;
 
-    /** A peer whose feeders have failed to bring it so young a packet passes it on: those that it feeds may lack it, too. */
+    /**
+     * The age below which a pushed packet is not marked, so that the receiver relays it. Its feeders missed the packet,
+     * so the peers that it feeds may lack it too.
+     */
     private static final long YOUNG_NS = 3000 * MS;
 
-    /** What feeders may be bringing a peer is not handed over by a comparison older than this; and so long they may take on slow lines. */
+    /**
+     * The maximum age of a comparison for pushing a packet that the peer's feeders may be delivering. The next constant
+     * is how long feeders may take on slow links.
+     */
     private static final long FRESH_NS = 1000 * MS;
 
     private static final long SLOW_FEEDING_NS = 300_000 * MS;
 
-    /** So long a packet waits for the quota of a reference peer: finding it again takes hundreds of summaries. */
+    /**
+     * The maximum wait for the quota of a reference peer. Finding the packet again would take hundreds of summaries.
+     */
     private static final long QUOTA_NS = 30_000 * MS;
 
     private record Planned(Bytes packetId, long atNs) {}
@@ -62,7 +79,7 @@ final class Handovers {
 
     private final SrpContext context;
     private final Heartbeats heartbeats;
-    /** By peer, the one whose turn it is first; then by the packets' age. */
+    /** The queued packets by peer, in round-robin order, and then by age. */
     private final SequencedMap<Bytes, SortedMap<Long, Planned>> waiting = new LinkedHashMap<>();
 
     private final ExpiringMap<Offer, Offered> offered = new ExpiringMap<>(OFFERED_MAX);
@@ -74,12 +91,15 @@ final class Handovers {
         this.heartbeats = heartbeats;
     }
 
-    /** Plans to hand over all packets under a prefix; returns whether any of them is new to the peer, as far as known. */
+    /** Queues all packets under a prefix. Returns whether any of them is presumably new to the peer. */
     boolean plan(KnownPeer peer, String prefix) {
         return plan(peer, context.cache.under(prefix, AT_ONCE));
     }
 
-    /** The same for these packets. What has only just come is left out where the peer's feeders may be bringing it. */
+    /**
+     * Queues the given packets, except very recent ones that the peer's feeders may be delivering. Returns whether any
+     * of them is presumably new to the peer.
+     */
     boolean plan(KnownPeer peer, Collection<Bytes> ids) {
         boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= UNDER_WAY_NS;
         boolean any = false;
@@ -106,12 +126,15 @@ final class Handovers {
         return any;
     }
 
-    /** Whether packets wait for this peer, here or many in the send queue: a comparison would find them missing. */
+    /**
+     * Returns whether packets for this peer are queued here or backlogged in the send queue. A comparison would report
+     * them as missing.
+     */
     boolean waitFor(KnownPeer peer) {
         return waiting.containsKey(peer.id) || context.isBacklogged(peer, SendClass.SYNC);
     }
 
-    /** An own packet has been published to a peer: should it show that it lacks it, that one is still on its way. */
+    /** Records that a local packet was published to a peer, so that it is not pushed again while it is in flight. */
     void published(KnownPeer peer, Bytes packetId) {
         long againNs = context.now() + UNDER_WAY_NS;
         offered.put(new Offer(peer.id, packetId), new Offered(0, againNs), againNs);
@@ -165,7 +188,10 @@ final class Handovers {
         nextNs = waiting.isEmpty() ? Env.NEVER : context.now() + PACE_NS;
     }
 
-    /** Whether the peer may have got the packet from its feeders since it was found missing; if not, the next comparison finds it again. */
+    /**
+     * Returns whether the peer may have received the packet from its feeders since the comparison. If it has not, the
+     * next comparison finds the packet again.
+     */
     private boolean isOvertaken(KnownPeer peer, Planned planned) {
         long now = context.now();
         return peer.choosesFeeders
@@ -174,7 +200,7 @@ final class Handovers {
                         < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
     }
 
-    /** False where it is to wait for the peer's quota. */
+    /** Sends or discards a queued packet. Returns false if the packet must wait for the peer's quota. */
     private boolean send(KnownPeer peer, Planned planned) {
         Bytes packetId = planned.packetId();
         SrpPacket packet = context.cache.handover(packetId, context.now());
@@ -202,7 +228,7 @@ final class Handovers {
         count = 0;
     }
 
-    /** Packets that wait, for all peers. */
+    /** Returns the number of queued packets for all peers. */
     int waiting() {
         return count;
     }

@@ -12,19 +12,22 @@ import dev.starling.srp.sending.Paces;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
 
-/** Signs of life of connected peers: when one is asked for, when a peer counts as gone, and the farewell (§4, §6). */
+/** Sends keep-alives to connected peers, detects their failure, and announces this peer's shutdown (§4, §6). */
 final class Heartbeats {
-    /** In usr2 of a PING between Starling peers: the sender is about to stop. */
+    /** In usr2 of a PING between Starling peers, announces that the sender is about to stop. */
     static final Bytes BYE = Bytes.utf8("bye");
 
     private static final long SECOND = 1_000_000_000L;
     private static final int LOOKS_A_TICK = 30;
-    /** Unanswered heartbeats after which a peer is gone. */
+    /** The number of unanswered heartbeats after which a peer is dropped. */
     private static final int GONE_AFTER = 5;
 
     private static final long RETRY_NS = 1_500_000_000L;
 
-    /** Packets that go to a silent peer before it is asked, and how long they go on without an answer. */
+    /**
+     * The number of packets sent to a silent peer before it is pinged. The next constant is how long sending continues
+     * without a response.
+     */
     private static final int ASKED_AFTER = 128;
 
     private static final long PATIENCE_NS = 2 * SECOND;
@@ -49,21 +52,24 @@ final class Heartbeats {
         return nextNs;
     }
 
-    /** Tells the peers that understand it which groups we are in now. */
+    /** Sends a heartbeat with the current groups to the connected Starling peers. */
     void tellGroups() {
         if (context.ready()) {
             context.peers.where(peer -> peer.direct() && peer.starling).forEach(this::ask);
         }
     }
 
-    /** Shows all peers from where we speak now: those that see us elsewhere send there as well from then on. */
+    /**
+     * Sends a heartbeat to all connected peers from the current address. Peers that observe a new address then also
+     * send there.
+     */
     void tellWhere() {
         if (context.ready()) {
             context.peers.where(KnownPeer::direct).forEach(this::ask);
         }
     }
 
-    /** Returns whether the peers were looked at. */
+    /** Checks all connected peers if that is due, and returns whether it was. */
     boolean tick() {
         long now = context.now();
         if (now < nextNs) {
@@ -97,20 +103,22 @@ final class Heartbeats {
             abandon(peer.endpoint);
             return;
         }
-        // Where the other side has lost the answer that proved us, it learns of the connection by our first heartbeats.
+        // If the pong that validated this peer was lost, the remote peer learns of the connection from the first
+        // heartbeats.
         boolean young = now - peer.directNs < 3 * context.config.timers().heartbeat();
-        // One that chooses its feeders is sent packets only while it asks for them.
+        // A peer that chooses its feeders receives only packets that it has asked for, so it can always use the idle
+        // period.
         boolean calm = peer.starling && peer.heartbeatNs == 0 && !young && (peer.choosesFeeders || context.isCalm());
         long period = peer.period(context.config.timers().heartbeat(), calm, context.selfId);
         boolean silent = now - peer.heardNs >= period || now - peer.sentNs >= period;
-        // Datagrams from its address may be forged: even the busiest peer has to show now and then that it is there.
+        // Datagrams can be spoofed, so even a busy peer must revalidate its address periodically.
         boolean unproven = now - peer.provenNs >= expiry / (calm ? 2 : 4);
         if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
             ask(peer);
         }
     }
 
-    /** Unless another peer has come to be there. */
+    /** Drops the datagrams queued for an endpoint, unless another peer is now connected there. */
     private void abandon(Endpoint at) {
         KnownPeer there = context.peers.at(at);
         if (there == null || !there.direct()) {
@@ -118,12 +126,12 @@ final class Heartbeats {
         }
     }
 
-    /** Asks a peer for a sign of life; it is asked again until it answers or counts as gone. */
+    /** Sends a heartbeat to a peer. It is repeated until the peer responds or is dropped. */
     void ask(KnownPeer peer) {
         peer.beatNs = context.now();
         contacts.memberships.forgetUntold(peer);
         if (context.natBits == 0 || peer.natBits == 0) {
-            // A plain ping to a reference peer without NAT type makes it answer with a pong that it refuses itself
+            // A reference peer without a NAT type would answer a plain ping with a pong that reference peers reject
             // (§16).
             context.send(
                     peer,
@@ -135,7 +143,7 @@ final class Heartbeats {
         peer.unanswered++;
     }
 
-    /** Sends the pings that measure paths on which much goes (§20). One that is not answered says nothing about the peer's life. */
+    /** Sends the pings that measure busy paths (§20). They do not count as heartbeats if they go unanswered. */
     void measure() {
         for (Paces.Due due; (due = context.paces.nextPing(context.now())) != null; ) {
             KnownPeer peer = context.peers.at(due.to());
@@ -168,7 +176,10 @@ final class Heartbeats {
         context.send(peer, packet, SendClass.CONTROL);
     }
 
-    /** Tells the peers that understand it that we stop, so that they neither send to us nor introduce others to us. */
+    /**
+     * Announces the shutdown to the connected Starling peers, so that they stop sending to this peer and introducing
+     * others to it.
+     */
     void farewell() {
         for (KnownPeer peer : context.peers.where(peer -> peer.direct() && peer.starling)) {
             SrpBody.Ping body = new PingBuilder(context.selfId)
@@ -184,7 +195,10 @@ final class Heartbeats {
         }
     }
 
-    /** A farewell may be forged: the peer is spared at once, but gone only when it does not answer. */
+    /**
+     * Handles a peer's shutdown announcement. Because it may be forged, traffic to the peer stops at once, but the peer
+     * is dropped only if it misses a heartbeat.
+     */
     void leaving(KnownPeer peer) {
         if (peer.direct()) {
             ask(peer);
@@ -193,8 +207,8 @@ final class Heartbeats {
     }
 
     /**
-     * Counts a packet that has gone to a peer. Version 6 acknowledges nothing, so a peer is pinged now and then while packets flow to it; one that
-     * owes the answer is spared until it is heard again.
+     * Counts a packet sent to a peer. Version 6 has no acknowledgements, so a peer is pinged periodically while packets
+     * flow to it. Sending to a peer that does not respond is suspended until a datagram arrives from it.
      */
     void sent(KnownPeer peer) {
         if (peer.heardNs > peer.unheardFromNs) {
@@ -206,14 +220,15 @@ final class Heartbeats {
             peer.wordAskedNs = context.now();
         }
         if (peer.unheard == ASKED_AFTER && peer.beatNs <= context.now() - ASKED_AGAIN_NS) {
-            // Its answers may be lost in the very flood that we pass on: it is asked often, and that counts as once.
+            // Responses may be lost in the relayed traffic itself, so ping often but count it as one unanswered
+            // heartbeat.
             int unanswered = Math.max(1, peer.unanswered);
             ask(peer);
             peer.unanswered = unanswered;
         }
     }
 
-    /** Whether packets may go to the peer: it is alive and owes no answer. */
+    /** Returns whether packets may be sent to the peer, because it is alive and no response is overdue. */
     boolean hears(KnownPeer peer) {
         boolean owes = peer.elsewhere == null
                 && peer.unheard >= ASKED_AFTER

@@ -14,18 +14,19 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who holds an own message. Version 6 acknowledges nothing, but a summary proves possession: a peer whose
- * bucket hash equals ours holds every packet under it. A summary of a single packet with a made-up hash makes a peer
- * answer with its own; if that shows the packet missing, the answer to it pushes the packet, so that asking also mends.
+ * Determines which peers hold a message that this peer published. Version 6 has no acknowledgements, but a summary
+ * proves possession: a peer whose bucket hash equals the local one holds every packet in that bucket. A summary of a
+ * single packet with a random hash makes a peer respond with its own summary. If that shows the packet to be missing,
+ * the packet is pushed, so checking also repairs.
  *
- * <p>A Starling peer takes a fragment only after all before it, and evicts the oldest first: it holds the whole message
- * if it holds the first and the last packet. Reference peers take fragments in any order and are asked for each one. So
- * a confirmation costs two questions, or as many as the message has packets, whatever else the caches hold.
+ * <p>A Starling peer accepts a fragment only after all earlier ones and evicts the oldest first, so it holds the whole
+ * message if it holds the first and the last packet. Reference peers accept fragments in any order and are asked about
+ * each. A confirmation therefore costs two requests or one per packet, regardless of what else the caches hold.
  */
 final class Holders {
     private static final long MS = 1_000_000L;
 
-    /** Of own messages, more than a usual cache holds. */
+    /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
     private static final int PUBLISHED_IDS_MAX = 32_768;
 
     private static final int WATCHES_MAX = 64;
@@ -77,7 +78,7 @@ final class Holders {
         comparisons = value;
     }
 
-    /** The latest own messages can be watched. */
+    /** Remembers a published message, so that it can be watched later. Only the most recent messages are retained. */
     void published(long token, List<Bytes> ids) {
         List<Bytes> before = publications.put(token, ids);
         publishedIds += ids.size() - (before == null ? 0 : before.size());
@@ -91,8 +92,8 @@ final class Holders {
         if (ids == null) {
             context.emit(new SrpEvent.Failed(
                     token,
-                    "the publication is not known any more: ask for its holders within " + PUBLISHED_IDS_MAX
-                            + " packets"));
+                    "the publication is no longer tracked: request its holders within " + PUBLISHED_IDS_MAX
+                            + " packets of publishing it"));
             return;
         }
         if (watches.size() >= WATCHES_MAX) {
@@ -126,7 +127,7 @@ final class Holders {
         }
     }
 
-    /** Whether equal hashes over a part of both caches prove that the peer holds the packet. */
+    /** Returns whether equal hashes over a part of both caches prove that the peer holds the packet. */
     private boolean shows(Bytes id, CacheSummary theirs, CacheSummary ours) {
         int depth = theirs.prefix().length();
         if (depth >= 2 * id.length() || context.cache.get(id) == null) {

@@ -7,7 +7,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** A line of {@link SrpInspector} on its way back to a packet. */
+/** Parses a JSON line of {@link SrpInspector} back into a packet. */
 final class InspectedLine {
     private static final long U32_MAX = 0xffff_ffffL;
 
@@ -19,9 +19,9 @@ final class InspectedLine {
     private InspectedLine() {}
 
     /**
-     * Reads a line.
+     * Parses a line.
      *
-     * @throws IllegalArgumentException when it cannot stand for a packet
+     * @throws IllegalArgumentException if the line does not describe a packet
      */
     static InspectedLine read(String jsonLine) {
         InspectedLine line = new InspectedLine();
@@ -34,7 +34,7 @@ final class InspectedLine {
                 line.field(parser, name);
             }
             if (parser.nextToken() != null) {
-                throw new IllegalArgumentException("something follows the JSON object: give one object a line");
+                throw new IllegalArgumentException("unexpected data after the JSON object: give one object per line");
             }
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException("malformed JSON: " + malformed.getOriginalMessage(), malformed);
@@ -42,7 +42,10 @@ final class InspectedLine {
         return line;
     }
 
-    /** The packet, its message from {@code messageHex} or else from {@code message}. */
+    /**
+     * Builds the packet. Its message comes from {@code messageHex} if that is present, and otherwise from
+     * {@code message}.
+     */
     SrpPacket packet() {
         if (type == null) {
             throw new IllegalArgumentException("the field type is missing: give 1…8, or typeName");
@@ -50,8 +53,7 @@ final class InspectedLine {
         if (messageBytes == null) {
             messageBytes = message == null ? SrpPacket.UNSET : Bytes.utf8(message);
         } else if (message != null && !message.equals(Json.compact(messageBytes))) {
-            throw new IllegalArgumentException(
-                    "message and messageHex disagree: leave messageHex out to send what message says");
+            throw new IllegalArgumentException("message and messageHex disagree: leave messageHex out to use message");
         }
         return packet.type(type).message(messageBytes).build();
     }
@@ -79,10 +81,11 @@ final class InspectedLine {
             case "messageHex" -> messageBytes = hex(parser, name);
             case "packetIdValid" -> parser.skipChildren();
             case "error", "reason" ->
-                throw new IllegalArgumentException("the line is a refusal, not a packet: there is nothing to write");
+                throw new IllegalArgumentException(
+                        "the line describes an error, not a packet, so it cannot be encoded");
             default ->
                 throw new IllegalArgumentException(
-                        "unknown field \"" + name + "\": leave out what the inspector does not print");
+                        "unknown field \"" + name + "\": use only the fields that the inspector prints");
         }
     }
 
@@ -101,7 +104,8 @@ final class InspectedLine {
             }
         }
         throw new IllegalArgumentException(
-                "typeName is one of PING, PONG, INTRO, JOIN, PUBLISH, STREAM, SYNC, QUERY," + " not \"" + name + "\"");
+                "typeName must be one of PING, PONG, INTRO, JOIN, PUBLISH, STREAM, SYNC, QUERY," + " not \"" + name
+                        + "\"");
     }
 
     private static @Nullable String json(JsonParser parser) {
@@ -121,7 +125,7 @@ final class InspectedLine {
                 return value;
             }
         }
-        throw new IllegalArgumentException(name + " is a whole number in " + min + "…" + max + ", not " + text);
+        throw new IllegalArgumentException(name + " must be a whole number in " + min + "…" + max + ", not " + text);
     }
 
     private static Bytes hex(JsonParser parser, String name) {
@@ -132,6 +136,6 @@ final class InspectedLine {
                 throw new IllegalArgumentException(name + " is not hexadecimal: " + notHex.getMessage(), notHex);
             }
         }
-        throw new IllegalArgumentException(name + " is hexadecimal text, not " + parser.getString());
+        throw new IllegalArgumentException(name + " must be a hexadecimal string, not " + parser.getString());
     }
 }

@@ -15,29 +15,36 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INTRO, the making side (§7): two peers are told of each other, each pair once in two ticks. Joiners are introduced to some
- * of their group and some others, and so are those for whom there is no room here any more.
+ * Sends INTRO packets (§7), which introduce two peers to each other, at most once per pair in two ticks. A joining peer
+ * is introduced to some members of its group and to some other peers, and so is a peer that has lost its slot here.
  *
- * <p>Introductions have a share of what this peer may send. A seed to which a crowd comes would else fill its queue with them, and keep newcomers
- * waiting for the answers and packets that they need first. As the share runs out, each gets one introduction: its first neighbour makes the others.
+ * <p>Introductions are limited to a share of the send rate. Otherwise an indexed peer that many peers join at once
+ * would fill its queue with them, and delay the responses and packets that those peers need first. When the share runs
+ * low, each peer gets only one introduction, and its first neighbour makes the others.
  */
 final class Introductions {
     private static final int PAIRS = 4096;
 
-    /** One pair, which is two datagrams, for so many that may be sent a second; and at once for so many that may wait. */
+    /**
+     * The divisor of the send rate that gives the rate of introduced pairs, each of which takes two datagrams. The next
+     * constant divides the queue size to give the burst.
+     */
     private static final int RATE_SHARE = 6;
 
     private static final int QUEUE_SHARE = 4;
-    /** In usr4, which the reference ignores: both are of the group that the introduction names. */
+    /** In usr4, which the reference implementation ignores, states that both peers are members of the named group. */
     private static final Bytes TOGETHER = Bytes.utf8("together");
 
-    /** In usr1 of a JOIN, likewise: it is for the peers next door, and not to be relayed. */
+    /**
+     * In usr1 of a JOIN, which the reference implementation ignores, states that the JOIN is for direct neighbours and
+     * must not be relayed.
+     */
     static final Bytes NEAR = Bytes.utf8("near");
 
-    /** The same: its sender knows enough members of the group, and nobody need pass it on. */
+    /** In usr1 of a JOIN, states that the sender knows enough members of the group, so the JOIN need not be relayed. */
     static final Bytes ENOUGH = Bytes.utf8("enough");
 
-    /** Of the joins of a peer with few connections, one in so many is answered without regard to NATs. */
+    /** One in this many JOINs of a peer with few connections is answered regardless of NAT types. */
     private static final int ANY_NAT_EVERY = 4;
 
     private final SrpContext context;
@@ -45,7 +52,7 @@ final class Introductions {
     private final ExpiringMap<Bytes, Boolean> made;
     private final TokenBucket share;
 
-    /** So many pairs of the share are kept for first introductions. */
+    /** The number of pairs in the budget that are reserved for first introductions. */
     private final int reserve;
 
     Introductions(SrpContext context, Contacts contacts) {
@@ -58,17 +65,20 @@ final class Introductions {
         reserve = atOnce / 2;
     }
 
-    /** Whether more are asked for than can be made. */
+    /** Returns whether the budget has fallen below the reserve, so that introductions must be rationed. */
     boolean areScarce() {
         return !share.has(reserve, context.now());
     }
 
-    /** Forgets the pairs that may be introduced again. */
+    /** Removes the pairs that may be introduced again. */
     void expire() {
         made.expire(context.now());
     }
 
-    /** The peers that one may be introduced to: living ones that it is not known to have been introduced to lately. */
+    /**
+     * Returns a predicate for the peers to which a peer may be introduced: live peers to which it was not introduced
+     * recently.
+     */
     private Predicate<KnownPeer> fit(KnownPeer about) {
         return peer -> peer != about
                 && !peer.indexed
@@ -81,12 +91,15 @@ final class Introductions {
     /**
      * The peer to introduce, as it announced itself.
      *
-     * @param need what it said of its need for connections
+     * @param need its stated need for connections
      */
     private record Joiner(
             KnownPeer peer, GroupId group, int natBits, Endpoint at, Bytes need, long hops, boolean rendezvous) {}
 
-    /** Introduces a joiner that is the sender; an answer to a rendezvous is about another peer, which is left out. */
+    /**
+     * Introduces the sender of a JOIN to some peers. If the JOIN is a rendezvous reply, the peer that it refers to is
+     * excluded.
+     */
     void toSome(SrpPacket packet, SrpBody.Join join, KnownPeer joiner) {
         Bytes other = join.rendezvousRequesterPeerId();
         toSome(
@@ -95,7 +108,7 @@ final class Introductions {
                 packet.usr1());
     }
 
-    /** Introduces exactly these two, by rendezvous. */
+    /** Introduces exactly these two peers, for a rendezvous. */
     void pair(SrpPacket packet, SrpBody.Join join, KnownPeer joiner, KnownPeer peer) {
         if (areScarce()) {
             context.reject(SrpRejection.RATE, "rendezvous");
@@ -104,7 +117,10 @@ final class Introductions {
         }
     }
 
-    /** The port may be another one than we see: behind a NAT, only the joiner knows which one others reach. */
+    /**
+     * Builds the joiner's description. Its announced port is preferred to the observed one, because behind a NAT only
+     * the joiner knows which port others can reach.
+     */
     private static Joiner joiner(SrpPacket packet, SrpBody.Join join, KnownPeer peer, boolean rendezvous) {
         Endpoint at =
                 join.address().equals(peer.endpoint.ip()) ? new Endpoint(join.address(), join.port()) : peer.endpoint;
@@ -113,10 +129,11 @@ final class Introductions {
     }
 
     /**
-     * Half of the introductions go to members of the same group, the rest anywhere: the network stays one piece. Peers that the joiner
-     * reaches with a ping come first: others cost a thousand datagrams, or are reached through us only.
+     * Introduces a joiner to some peers. Half of them are members of its group and the rest are arbitrary, so the
+     * network stays connected. Peers that the joiner can reach with a ping are preferred, because others cost a
+     * thousand datagrams or must be proxied by this peer.
      *
-     * @param reach usr1 of the join
+     * @param reach usr1 of the JOIN
      */
     private void toSome(Joiner joiner, Predicate<KnownPeer> wantedToo, Bytes reach) {
         boolean few = Memberships.isFew(joiner.need());
@@ -131,7 +148,7 @@ final class Introductions {
             context.reject(SrpRejection.RATE, "further introductions");
             wanted = Math.min(wanted, joiner.peer().starling && !SrpPacket.isSet(joiner.need()) ? 0 : 1);
         }
-        // At first the seeds know more than a neighbour, who has few to choose from.
+        // At first an indexed peer has more candidates than an ordinary neighbour.
         boolean hardOnes = !reach.equals(NEAR) || context.setup.indexed();
         int members = wanted == 1 && !Memberships.isFewMembers(joiner.need())
                 ? context.random().nextInt(2)
@@ -149,7 +166,7 @@ final class Introductions {
         }
     }
 
-    /** A peer for whom there is no room is not left alone with that: it learns of others, and they of it. */
+    /** Introduces a peer that has no slot here to other peers. */
     void outplaced(KnownPeer peer) {
         GroupId group = peer.groups().isEmpty()
                 ? new GroupId(SrpPacket.UNSET, SrpPacket.UNSET)
@@ -162,7 +179,7 @@ final class Introductions {
         }
     }
 
-    /** Tells a peer and the joiner about each other. */
+    /** Introduces a peer and the joiner to each other. */
     private void pair(Joiner joiner, KnownPeer peer) {
         if (!share.take(1, context.now())) {
             context.reject(SrpRejection.RATE, "introductions");
@@ -205,8 +222,8 @@ final class Introductions {
     }
 
     /**
-     * Whether an introduction is one to a member of the group that it names. The reference names the joiner's group in every
-     * one, and means it in those by rendezvous only.
+     * Returns whether an INTRO introduces a member of the group that it names. The reference implementation names the
+     * joiner's group in every INTRO, but this implies membership only for a rendezvous.
      */
     static boolean together(SrpPacket intro, SrpBody.Intro body, @Nullable KnownPeer introducer) {
         return (introducer != null && introducer.starling)

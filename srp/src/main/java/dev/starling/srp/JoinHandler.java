@@ -15,37 +15,46 @@ import dev.starling.tables.RateTable;
 import java.util.List;
 
 /**
- * JOIN, INTRO and rendezvous (§7): announcing ourselves in our groups, and bringing together those who announce
- * themselves. Introductions are made only by the first hop, to endpoints that have proven themselves, and acted on only
- * when a connected peer makes them and more connections are wanted: control traffic does not grow with the network.
+ * Handles JOIN, INTRO and rendezvous (§7): it announces this peer in its groups and introduces the peers that announce
+ * themselves. Only the first hop makes introductions, and only for validated endpoints. A peer acts on an introduction
+ * only if it comes from a connected peer and more connections are wanted. Control traffic therefore does not grow with
+ * the size of the network.
  */
 final class JoinHandler {
     private static final long MS = 1_000_000L;
     private static final int CLUSTER_ID_LENGTH = 32;
-    /** Connections to other than indexed peers from which a peer counts as settled and joins less often. */
+    /**
+     * The number of connections to non-indexed peers from which a peer counts as settled and sends JOINs less often.
+     */
     static final int SETTLED_DEGREE = 8;
 
     private static final int SETTLED_TICKS = 4;
-    /** Who has had the same few neighbours for so long is in a small network, and joins half as often. */
+    /**
+     * The number of ticks with the same small number of neighbours after which a peer assumes a small network and sends
+     * JOINs half as often.
+     */
     private static final int UNCHANGED_TICKS = 4;
-    /** How often the join of a settled peer that knows few members of its group is relayed. */
+    /** The interval, in ticks, between relayed JOINs of a settled peer that knows few members of its group. */
     private static final int FAR_TICKS = 16;
 
-    /** Joins of strangers that wait for the proof of their address. */
+    /** The minimum capacity for JOINs that await the validation of their sender's address. */
     private static final int WAITING = 256;
 
     private static final long WAITING_NS = 2000 * MS;
-    /** Joins that one peer may make and relay a second: several times what a thousand peers starting at once need. */
+    /**
+     * The number of JOINs per second that one peer may originate or relay. This is several times what a thousand peers
+     * need when they start at once.
+     */
     private static final int JOINS_PER_SECOND = 20;
 
     private static final int JOINS_AT_ONCE = 200;
-    /** Joins soon after the start, while every introduction counts. */
+    /** The times of the first JOINs after the start, while introductions are most needed. */
     private static final long[] EARLY_NS = {30 * MS, 300 * MS, 1000 * MS, 3000 * MS, 7000 * MS};
 
-    /** So many of them are for the peers next door, who most often know enough others. */
+    /** The number of initial JOINs that go only to direct neighbours, which usually know enough other peers. */
     private static final int NEAR_JOINS = 2;
 
-    /** A join whose sender is asked to prove itself first. */
+    /** A JOIN whose sender has a pending address challenge. */
     private record Waiting(int socket, SrpPacket packet, SrpBody.Join join) {}
 
     private final SrpContext context;
@@ -89,10 +98,10 @@ final class JoinHandler {
         return nextNs;
     }
 
-    /** Announces ourselves now and a few times more, as when reachability or a group is new. */
+    /** Schedules a series of early JOINs, for example after the NAT type was detected or a group was joined. */
     void soon() {
         early = 0;
-        // Peers that begin together do not announce themselves together for ever.
+        // A random phase desynchronizes peers that start together.
         tick = context.random().nextInt(SETTLED_TICKS);
         earlySinceNs = context.now();
         nextNs = context.now() + EARLY_NS[0];
@@ -109,7 +118,7 @@ final class JoinHandler {
         boolean settled = seeksNone() || context.peers.neighbours() >= SETTLED_DEGREE;
         boolean isEarly = early < EARLY_NS.length;
         if (isEarly) {
-            // A peer that wants no introductions announces itself once, to be known in its groups.
+            // A peer that wants no introductions announces itself once, so that its groups know it.
             early = seeksNone() ? EARLY_NS.length : early + 1;
         } else {
             tick++;
@@ -123,7 +132,7 @@ final class JoinHandler {
         for (ClusterKeys keys : context.groups.keys()) {
             boolean seeks = contacts.memberships.seeks(Groups.idOf(keys));
             boolean first = isEarly && early <= NEAR_JOINS;
-            // A group may be small for good, and members who come later search by themselves.
+            // Relay JOINs rarely, because a group may stay small and later members search on their own.
             boolean near = !seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
             if (isEarly ? first || seeks || !full : tick % every == 0) {
                 join(keys, !seeks ? Introductions.ENOUGH : near ? Introductions.NEAR : SrpPacket.UNSET);
@@ -134,14 +143,14 @@ final class JoinHandler {
                 : context.now() + jittered(context.config.timers().keepalive());
     }
 
-    /** Gives back the memory of what is over. */
+    /** Removes expired state. */
     void expire() {
         waiting.expire(context.now());
         rates.expire(context.now());
         introductions.expire();
     }
 
-    /** Whether connections come only from what the user names and from peers that begin them. */
+    /** Returns whether this peer connects only to configured peers and to peers that initiate the connection. */
     private boolean seeksNone() {
         return context.config.limits().degree() == 0;
     }
@@ -210,19 +219,20 @@ final class JoinHandler {
     }
 
     /**
-     * A join travels far and makes many send something, so it counts only from an address that has proven itself: a forged
-     * one would be answered with a hundred times its bytes. Joiners are asked for the proof, relays have given it before.
+     * Defers a JOIN from an unvalidated address and challenges its sender. A JOIN travels far and triggers many
+     * responses, so a forged one would be amplified a hundredfold. A relayed JOIN is rejected instead, because a
+     * legitimate relay is already validated.
      */
     private void defer(int socket, Endpoint from, SrpPacket packet, SrpBody.Join join) {
         if (packet.hops() > 1) {
-            context.reject(SrpRejection.UNSOLICITED, "join relayed by a stranger");
+            context.reject(SrpRejection.UNSOLICITED, "join relayed by an unconnected peer");
             return;
         }
         waiting.put(from, new Waiting(socket, packet, join), context.now() + WAITING_NS);
         contacts.challenge(from, socket);
     }
 
-    /** A peer has proven itself: its join counts now. */
+    /** Processes the deferred JOIN of a peer whose address is now validated. */
     void connected(KnownPeer peer) {
         Waiting held = waiting.remove(peer.endpoint, context.now());
         if (held != null) {
@@ -230,7 +240,7 @@ final class JoinHandler {
         }
     }
 
-    /** There is no room for a peer any more. */
+    /** Introduces a peer that has no slot here to other peers. */
     void outplaced(KnownPeer peer) {
         introductions.outplaced(peer);
     }
@@ -238,7 +248,7 @@ final class JoinHandler {
     private void take(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         GroupId group = Groups.idOf(packet);
         KnownPeer requester = context.peers.get(join.requesterPeerId());
-        // An answer to a rendezvous names the group of the peer that it answers to.
+        // A rendezvous reply names the group of the peer that it replies to.
         if (requester != null
                 && join.rendezvousRequesterPeerId() == null
                 && (requester == sender || context.groups.joined(group))) {
@@ -258,7 +268,10 @@ final class JoinHandler {
         }
     }
 
-    /** Whether the rendezvous is none, or one that may be sent to: the relay that filled it in named its own address. */
+    /**
+     * Returns whether a JOIN has no rendezvous or an acceptable one. The relay that added the rendezvous must have
+     * named its own address.
+     */
     private boolean credible(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         IpAddress address = join.rendezvousAddress();
         Integer port = join.rendezvousPort();
@@ -272,7 +285,7 @@ final class JoinHandler {
         return context.dialable(new Endpoint(address, port), sender.endpoint);
     }
 
-    /** Whether a joiner names the address that it has proven; relayed joins cannot be judged any more. */
+    /** Returns whether a joiner announces its validated address. This cannot be checked for a relayed JOIN. */
     private boolean speaksForItself(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         if (packet.hops() > 1 || join.address().equals(sender.endpoint.ip())) {
             return true;
@@ -282,15 +295,19 @@ final class JoinHandler {
     }
 
     /**
-     * A join says the same each time, so its id is the same; only the clock tells one from the next. An id that cannot be
-     * checked shuts out nothing but the same body.
+     * Returns the key that detects duplicate JOINs. Successive JOINs of a peer have the same body and id and differ
+     * only in their clock. If the id cannot be verified, the key is derived from the body, so that it suppresses only
+     * an identical body.
      */
     private static Bytes seenKey(SrpPacket join, PacketIds.Verdict verdict) {
         Bytes id = verdict == PacketIds.Verdict.VALID ? join.packetId() : PacketIds.first(join.message());
         return Bytes.concat(id, DecimalField.of(join.clock()));
     }
 
-    /** Far peers of the same cluster answer to the first public relay, which then introduces exactly those two. */
+    /**
+     * Replies to the rendezvous in a relayed JOIN. Distant peers of the same cluster reply to the first public relay,
+     * which then introduces exactly these two peers.
+     */
     private void replyToRendezvous(SrpPacket packet, SrpBody.Join join) {
         IpAddress address = join.rendezvousAddress();
         Integer port = join.rendezvousPort();
@@ -310,7 +327,7 @@ final class JoinHandler {
         SrpBody.Join body = new JoinBuilder(context.selfId, context.natBits, own)
                 .rendezvousType(join.natType())
                 .rendezvousRequesterPeerId(join.requesterPeerId())
-                // The field that the reference forgets: without it the rendezvous node does nothing (§7 M).
+                // The reference implementation omits this field, without which the rendezvous peer does nothing (§7 M).
                 .rendezvousPeerId(rendezvousNode)
                 .build();
         context.probe(
@@ -324,14 +341,17 @@ final class JoinHandler {
                         .build());
     }
 
-    /** A Starling peer's join travels in search of members of its group; a reference peer takes anybody of its cluster. */
+    /**
+     * Returns whether to reply to a relayed JOIN. A Starling peer's JOIN searches for members of its group, while a
+     * reference peer accepts any peer of its cluster.
+     */
     private boolean isWanted(SrpPacket join) {
         return (SrpContext.marked(join) && context.peers.neighbours() >= SETTLED_DEGREE)
                 ? context.groups.joined(join)
                 : context.groups.inCluster(join.clusterId());
     }
 
-    /** Returns whether the join is to be relayed, too. */
+    /** Makes the introductions for a JOIN, and returns whether the JOIN should also be relayed. */
     private boolean introduce(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         Bytes wanted = join.rendezvousRequesterPeerId();
         if (wanted != null
@@ -343,7 +363,7 @@ final class JoinHandler {
             }
             return false;
         }
-        // Beyond the first hop the sender is not the joiner, and nothing proves where the joiner is.
+        // Beyond the first hop the sender is not the joiner, so the joiner's address is not validated.
         if (packet.hops() <= Math.min(1, context.config.relay().joinIntroHops())) {
             introductions.toSome(packet, join, sender);
         }
@@ -358,7 +378,7 @@ final class JoinHandler {
         }
         if (introductions.areScarce()) {
             context.reject(SrpRejection.RATE, "joins to relay");
-            // Next door to the joiner no rendezvous is filled in yet, to which they could answer.
+            // At the first hop, the JOIN has no rendezvous yet to which the members could reply.
             if (packet.hops() > 1) {
                 tellFewMembers(packet, join, from);
             }
@@ -372,12 +392,12 @@ final class JoinHandler {
                 && join.rendezvousRequesterPeerId() == null
                 && own != null) {
             long deadline = context.epochMs() + context.config.timers().keepalive() / MS;
-            // The text that the id was made over stays as it is, and only announcements are filled in.
+            // Only an original announcement gets a rendezvous, and the text that its id covers is preserved.
             SrpPacket filled = packet.with()
                     .message(JoinText.fillIn(
                             packet.message(), own.ip(), own.port(), context.natBits, context.selfId, deadline))
                     .build();
-            // A text with blanks cannot be rebuilt from what was filled in: nobody could verify it any more.
+            // A body with white space cannot be reconstructed after the change, so its id would no longer verify.
             if (PacketIds.verify(filled, null) == PacketIds.Verdict.VALID) {
                 onward = filled;
             }
@@ -387,8 +407,8 @@ final class JoinHandler {
     }
 
     /**
-     * The last peers that a join reaches may know members of a small group, whom it would miss in a large network: they get it,
-     * too. Members of large groups find each other without.
+     * Forwards a JOIN that has reached its hop limit to the known members of a small group, which it would otherwise
+     * miss in a large network. Members of large groups find each other without this.
      */
     private void tellFewMembers(SrpPacket packet, SrpBody.Join join, Endpoint from) {
         GroupId group = Groups.idOf(packet);
@@ -409,7 +429,7 @@ final class JoinHandler {
     void onIntro(Endpoint from, SrpPacket packet, SrpBody.Intro intro) {
         KnownPeer introducer = context.peers.at(from);
         if (introducer == null || !introducer.direct()) {
-            context.reject(SrpRejection.UNSOLICITED, "introduction by a stranger");
+            context.reject(SrpRejection.UNSOLICITED, "introduction by an unconnected peer");
             return;
         }
         if (intro.requesterPeerId().equals(context.selfId)
@@ -453,7 +473,10 @@ final class JoinHandler {
         traversal.introduced(intro.requesterPeerId(), to, intro.natType(), introducer, companion ? group : null);
     }
 
-    /** Whether a decimal time in a user field lies too far back; unreadable values count as old. */
+    /**
+     * Returns whether the decimal timestamp in a user field is older than the given age. An unparsable value counts as
+     * too old.
+     */
     private boolean olderThan(Bytes field, long ageMs) {
         Long time = DecimalField.parse(field);
         return time == null || time < context.epochMs() - ageMs;

@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of the router's that leads to the main socket. Routers say so and do nothing, so it counts once somebody has come in there from a
- * port that was never spoken to: those who reflect answer a second time from their probe sockets, to whatever port they are told (§5).
+ * Verifies a router's port mapping to the main socket. Some routers report a mapping that does not work, so it counts
+ * only after a datagram has arrived through it from a port that was never contacted. Reflectors provide this datagram,
+ * because they send a second response from their probe socket to any requested port (§5).
  */
 final class MappedDoor {
     private static final int ASKED_MAX = 3;
@@ -27,19 +28,19 @@ final class MappedDoor {
         this.context = context;
     }
 
-    /** The router has mapped this endpoint; null for none. */
+    /** Sets the external endpoint that the router has mapped, or null if there is no mapping. */
     void mapped(@Nullable Endpoint at) {
         outer = at;
         open = false;
     }
 
-    /** Where strangers get in; null where they do not, or nobody has shown it. */
+    /** Returns the endpoint that accepts unsolicited datagrams, or null if no mapping has been verified. */
     @Nullable
     Endpoint open() {
         return open ? outer : null;
     }
 
-    /** Has a few peers come in there, where others see us at the address of the mapping. */
+    /** Asks a few peers to send to the mapped port, provided that the mapping's address equals the observed address. */
     void tryOut(Endpoint seen) {
         Endpoint at = outer;
         if (at == null || open || !at.ip().equals(seen.ip())) {
@@ -66,7 +67,7 @@ final class MappedDoor {
         }
     }
 
-    /** Whether a pong belongs to this. */
+    /** Handles a pong, and returns whether it belongs to this verification. */
     boolean isAnswered(int socket, Endpoint from, SrpBody.Pong pong) {
         if (!id.equals(pong.reflectionId())) {
             return false;

@@ -7,20 +7,23 @@ import dev.starling.srp.peers.KnownPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which peer is in which group. New peers tell all of theirs with each ping and pong ({@link GroupMarks}), so that one that has left
- * is known to have left at its next heartbeat at the latest. Reference peers tell only by announcing themselves: they are
- * taken for members until they have not done so for a long time.
+ * Tracks the groups of other peers. Starling peers send all their groups with each ping and pong ({@link GroupMarks}),
+ * so a departure is known by the next heartbeat at the latest. Reference peers reveal their groups only by announcing
+ * themselves, and count as members until they have not done so for a long time.
  */
 final class Memberships {
-    /** Members of an own group that are sought even when there are connections enough. */
+    /** The number of members of a joined group that are sought even if there are enough connections. */
     static final int COMPANIONS = 4;
 
-    /** In usr2 of PING, JOIN and INTRO, which the reference ignores there: the peer that it is about has few connections. */
+    /**
+     * In usr2 of PING, JOIN and INTRO, which the reference implementation ignores, states that the peer concerned has
+     * few connections.
+     */
     static final Bytes FEW = Bytes.utf8("few");
-    /** The same: it has enough, but few to members of the group that is named. */
+    /** In the same field, states that the peer has enough connections but few to members of the named group. */
     private static final Bytes FEW_MEMBERS = Bytes.utf8("few members");
 
-    /** How long a peer that does not tell its groups counts as a member without a new join: twenty ticks. */
+    /** The number of ticks for which a peer that does not send its groups counts as a member without a new JOIN. */
     private static final int UNTOLD_TICKS = 20;
 
     private final SrpContext context;
@@ -29,12 +32,12 @@ final class Memberships {
         this.context = context;
     }
 
-    /** Whether so few members of this own group are connected that more are wanted before others. */
+    /** Returns whether this group is joined and has so few connected members that more are wanted with priority. */
     boolean seeks(GroupId group) {
         return context.groups.joined(group) && context.peers.countIn(group) < COMPANIONS;
     }
 
-    /** What others are told of our need for connections, be it for the sake of a group. */
+    /** Returns the usr2 value that states this peer's need for connections, optionally for a specific group. */
     Bytes need(@Nullable GroupId group) {
         if (context.config.limits().degree() == 0) {
             return SrpPacket.UNSET;
@@ -46,11 +49,11 @@ final class Memberships {
     }
 
     /**
-     * Whether a ping, a join or an introduction is about a peer that needs us. It is let in where others are not: in a network
-     * that has been up for a while everybody has enough, and a newcomer would find nobody.
+     * Returns whether a PING, JOIN or INTRO concerns a peer that needs a connection. Such a peer is accepted beyond the
+     * usual limit, because in an established network all peers have enough connections and a new peer would find none.
      */
     boolean needed(SrpPacket packet) {
-        // While all are new, all have few: equal limits make equal degrees then.
+        // In a new network all peers have few connections, and equal limits then yield equal degrees.
         boolean settled =
                 context.now() - context.startedNs >= context.config.timers().keepalive();
         return settled
@@ -58,31 +61,31 @@ final class Memberships {
                         || (packet.usr2().equals(FEW_MEMBERS) && context.groups.joined(Groups.idOf(packet))));
     }
 
-    /** Whether a ping says that its sender has few connections. */
+    /** Returns whether a ping states that its sender has few connections. */
     static boolean lonely(SrpPacket ping) {
         return isFew(ping.usr2());
     }
 
-    /** Whether a need is that of a peer with few connections. */
+    /** Returns whether a usr2 value states that the peer has few connections. */
     static boolean isFew(Bytes need) {
         return need.equals(FEW);
     }
 
-    /** Whether it is that of one with enough, but few in its group. */
+    /** Returns whether a usr2 value states that the peer has enough connections but few in its group. */
     static boolean isFewMembers(Bytes need) {
         return need.equals(FEW_MEMBERS);
     }
 
-    /** What an introduction says of the need that a join told. */
+    /** Returns the need stated in a JOIN, for copying into an INTRO. */
     static Bytes passedOn(SrpPacket join) {
         return join.usr2().equals(FEW) || join.usr2().equals(FEW_MEMBERS) ? join.usr2() : SrpPacket.UNSET;
     }
 
-    /** Takes from a ping or pong of the peer's own making what it tells about its groups. */
+    /** Updates a peer's groups from a ping or pong that it created. */
     void told(KnownPeer peer, SrpPacket packet) {
         Bytes marks = packet.usr3();
         if (SrpContext.marked(packet) && GroupMarks.are(marks) && !marks.equals(peer.groupMarks)) {
-            // Most neighbours are in the same groups as we are.
+            // Most neighbours are in the same groups as this peer, so share the filter instance.
             peer.groupMarks = marks.equals(context.groupMarks()) ? context.groupMarks() : marks;
             for (GroupId group : peer.groups()) {
                 if (group.isWhole() && !GroupMarks.hold(marks, group)) {
@@ -95,21 +98,21 @@ final class Memberships {
         if (SrpPacket.isSet(named.clusterId())) {
             context.peers.seenIn(peer, named, context.now());
         } else if (SrpPacket.isSet(named.subclusterId()) && !SrpPacket.isSet(marks)) {
-            // Earlier versions of this stack leave out the cluster.
+            // Earlier Starling versions omit the cluster id.
             context.groups.ids().stream()
                     .filter(group -> group.subclusterId().equals(named.subclusterId()))
                     .forEach(group -> context.peers.seenIn(peer, group, context.now()));
         }
     }
 
-    /** The peer has announced itself in a group; an announcement that comes late does not undo that it has left. */
+    /** Records a peer's JOIN in a group, unless its Bloom filter shows that it has since left. */
     void announced(KnownPeer peer, GroupId group) {
         if (!SrpPacket.isSet(peer.groupMarks) || GroupMarks.hold(peer.groupMarks, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }
 
-    /** A group has been joined: some of the connected peers have told before that they are in it. */
+    /** Handles a newly joined group by finding the peers whose Bloom filters already contain it. */
     void joined(GroupId group) {
         context.peers.all().forEach(peer -> seeIn(peer, group));
     }
@@ -120,7 +123,7 @@ final class Memberships {
         }
     }
 
-    /** A peer that does not tell its groups counts as gone from them when its joins have stayed away. */
+    /** Expires the memberships of a peer that does not send its groups and whose JOINs have stopped. */
     void forgetUntold(KnownPeer peer) {
         if (SrpPacket.isSet(peer.groupMarks) || peer.groups().isEmpty()) {
             return;

@@ -12,21 +12,24 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Choosing the peers that a packet goes to, and sending it there (§9). */
+/** Selects the next hops of a packet and sends it to them (§9). */
 final class Multicast {
     /**
-     * Members of a packet's group to which an indexed peer passes a message. Those behind one router often know nobody else
-     * who could.
+     * The number of group members to which an indexed peer relays a message. Peers behind the same router often have no
+     * other source.
      */
     private static final int MEMBERS_OF_INDEXED = 16;
 
-    /** So many times as many are looked at for those with few connections. */
+    /** The factor by which more members are sampled, in order to find those with few connections. */
     private static final int CANDIDATES = 4;
 
     private final SrpContext context;
     private final Heartbeats heartbeats;
     private final Feeds feeds;
-    /** Who gets the own large message that is leaving, without having asked. */
+    /**
+     * The peers that receive the local fragmented message currently being sent without having chosen this peer as a
+     * feeder.
+     */
     private List<KnownPeer> unasked = List.of();
 
     Multicast(SrpContext context, Heartbeats heartbeats, Feeds feeds) {
@@ -36,19 +39,20 @@ final class Multicast {
     }
 
     /**
-     * Sends a packet on, with one hop more, to a few peers.
+     * Sends a packet to a few random peers with its hop count incremented.
      *
-     * @param ignore endpoints that it came from
-     * @param except ids of peers that it is about
-     * @return how many it went to
+     * @param ignore the endpoints from which it came
+     * @param except the ids of the peers that it is about
+     * @return the number of peers to which it was sent
      */
     int send(SrpPacket packet, Collection<Endpoint> ignore, Collection<Bytes> except) {
         return sendTo(packet, targets(packet, ignore, except));
     }
 
     /**
-     * Passes a message on: to those who have chosen us as a feeder, and at random to those who choose none. An indexed peer draws among all,
-     * since it may be the only way between parts of the network that feed themselves.
+     * Relays a message to the peers that chose this peer as a feeder, and to random peers among those that choose no
+     * feeders. An indexed peer draws among all peers, because it may be the only link between parts of the network that
+     * feed only each other.
      */
     void relay(SrpPacket packet, Endpoint from) {
         List<KnownPeer> chosen = fed(from);
@@ -64,7 +68,10 @@ final class Multicast {
         sendTo(packet, chosen);
     }
 
-    /** Sends a message to some of those who do not find by comparing with us what they lack. */
+    /**
+     * Sends a message to some random peers, leaving out those that recover missing packets by comparing caches with
+     * this peer.
+     */
     void atRandom(SrpPacket packet) {
         if (!feeds.chooses() || context.peers.anyUnchoosing()) {
             List<KnownPeer> chosen = targets(packet, List.of(), List.of());
@@ -74,8 +81,9 @@ final class Multicast {
     }
 
     /**
-     * Where an own message goes: also to peers who have not asked, since we may be nobody's feeder. Those of them who choose feeders are the same for all
-     * fragments of a message: one without its predecessors is not passed on, and each further path takes its share of a slow line.
+     * Returns the first hops of a local packet. They include peers that did not choose this peer as a feeder, because
+     * possibly no peer did. Among those, the peers that choose feeders stay the same for all fragments of a message: a
+     * fragment without its predecessors is not relayed, and each additional path takes a share of a slow link.
      */
     List<KnownPeer> firstTargets(SrpPacket packet) {
         List<KnownPeer> chosen = fed(null);
@@ -112,7 +120,7 @@ final class Multicast {
         return chosen;
     }
 
-    /** As {@link #send}, to chosen peers. */
+    /** Sends a packet like {@link #send}, but to the given peers. */
     int sendTo(SrpPacket packet, List<KnownPeer> targets) {
         if (targets.isEmpty()) {
             return 0;
@@ -147,8 +155,9 @@ final class Multicast {
     }
 
     /**
-     * Whether the next own packet has somebody to go to without waiting long. The fastest of those who get all packets sets the speed;
-     * for a slower one they wait in the queue, and in the end it gets them from others.
+     * Returns whether some peer can take the next local packet without a long wait. The fastest of the peers that get
+     * every packet sets the rate. For a slower peer the packets wait in the queue, and it eventually gets them from
+     * others.
      */
     boolean hasRoom(SendClass as) {
         List<KnownPeer> steady = fed(null);
@@ -165,7 +174,7 @@ final class Multicast {
         return !peer.choosesFeeders || (peer.indexed && as == SendClass.PUBLISH);
     }
 
-    /** The peers that the next copy of a packet goes to, drawn anew each time. */
+    /** Draws the random targets for the next copy of a packet. Each call draws independently. */
     private List<KnownPeer> targets(SrpPacket packet, Collection<Endpoint> ignore, Collection<Bytes> except) {
         SrpConfig.Relay relay = context.config.relay();
         Predicate<KnownPeer> eligible =
@@ -189,7 +198,10 @@ final class Multicast {
         return chosen;
     }
 
-    /** Members that have few connections get a message from us or late; others get it from each other, too. */
+    /**
+     * Returns a limited number of members, preferring those with few connections. These would otherwise get a message
+     * late, while the others also get it from each other.
+     */
     private static List<KnownPeer> lonelyFirst(List<KnownPeer> members) {
         members.sort(Comparator.comparing(peer -> !peer.lonely));
         return members.size() > MEMBERS_OF_INDEXED ? members.subList(0, MEMBERS_OF_INDEXED) : members;

@@ -8,20 +8,20 @@ import dev.starling.srp.body.SrpBodies;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer has found out about the NAT before it, as SRP writes it (docs/protocol/srp.md §5). Bits: 0 mapping
- * known, 1 mapping endpoint-independent, 2 firewall known, 3 any port of a known address may enter, 4 any address may
- * enter.
+ * The type of the NAT in front of a peer, in SRP's encoding (docs/protocol/srp.md §5). The bits mean: 0, the mapping is
+ * known; 1, the mapping is endpoint-independent; 2, the filtering is known; 3, any port of a contacted address may send
+ * in; 4, any address may send in.
  */
 public enum NatType {
-    /** Nothing is known yet. */
+    /** The type has not been detected yet. */
     UNKNOWN(0),
-    /** Anyone may send in. */
+    /** Any host may send in. */
     UNRESTRICTED(31),
-    /** Addresses that were sent to may send in from any port. */
+    /** Addresses that the peer has contacted may send in from any port. */
     ADDR_RESTRICTED(15),
-    /** Only endpoints that were sent to may send in. */
+    /** Only endpoints that the peer has contacted may send in. */
     PORT_RESTRICTED(7),
-    /** "Hard", symmetric: another external port for each destination. */
+    /** A symmetric ("hard") NAT, which uses a different external port for each destination. */
     ENDPOINT_RESTRICTED(5);
 
     private static final int MAPPING_KNOWN = 0b00001;
@@ -36,22 +36,25 @@ public enum NatType {
         this.bits = bits;
     }
 
-    /** The number on the wire. */
+    /** Returns the wire value. */
     public int bits() {
         return bits;
     }
 
-    /** Whether the number is one that a peer may announce: bits 0 and 2 set, no bit above 4. */
+    /** Returns whether a peer may announce this value: bits 0 and 2 are set, and no bit above 4. */
     public static boolean valid(int bits) {
         return SrpBodies.isNatType(bits);
     }
 
-    /** Whether the mapping differs for each destination, so that few others can reach the peer. */
+    /** Returns whether the mapping differs for each destination, so that few other peers can reach the peer. */
     static boolean hard(int bits) {
         return valid(bits) && (bits & 0b10) == 0;
     }
 
-    /** The type with exactly these bits; null for 13 and 29, which can arise and match no strategy, and for others. */
+    /**
+     * Returns the type with exactly these bits, or null for any other value. This includes 13 and 29, which can occur
+     * but match no traversal strategy.
+     */
     public static @Nullable NatType of(int bits) {
         return switch (bits) {
             case 0 -> UNKNOWN;
@@ -63,7 +66,7 @@ public enum NatType {
         };
     }
 
-    /** The number on the wire for what a NAT was found to do. */
+    /** Returns the wire value for a detected NAT behaviour. */
     static int bits(Mapping mapping, Filtering filtering) {
         int firewall = switch (filtering) {
             case ENDPOINT_INDEPENDENT -> FIREWALL_NONE;
@@ -73,7 +76,7 @@ public enum NatType {
         return (mapping.isHard() ? MAPPING_KNOWN : MAPPING_INDEPENDENT) | firewall;
     }
 
-    /** What a NAT of this type does; null when that is unknown. */
+    /** Returns the behaviour of this NAT type, or null if it is unknown. */
     private @Nullable NatBehavior behavior() {
         return switch (this) {
             case UNKNOWN -> null;
@@ -86,8 +89,8 @@ public enum NatType {
     }
 
     /**
-     * How to get in touch with an introduced peer (§6), by both numbers on the wire. Everybody reaches an unrestricted peer,
-     * whatever the own type; anything else that has no type goes through the introducer.
+     * Returns the strategy for connecting to an introduced peer (§6), given both wire values. An unrestricted peer is
+     * always reached directly; any other pair with an unknown type is relayed by the introducer.
      */
     static Approach approach(int own, int remote) {
         if (remote == UNRESTRICTED.bits) {

@@ -7,7 +7,10 @@ import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.Note;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each SYNC to the part that it is for: a summary, or a note that begins with its sender's token (§18). */
+/**
+ * Dispatches each SYNC packet, which is either a summary or a note that begins with the token issued to its sender
+ * (§18).
+ */
 final class Notes {
     private final SrpContext context;
     private final Greetings greetings;

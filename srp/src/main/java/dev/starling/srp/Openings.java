@@ -13,30 +13,35 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of own groups on their way to the application. Opening one takes a hundred times as long as passing it on, so it waits until
- * the packet has left, and only a few are opened between two looks at the sockets. Where too many wait, the oldest is opened at once: none is
- * dropped.
+ * Decrypts the messages of joined groups and delivers them to the application. Decrypting takes a hundred times as long
+ * as relaying, so it is deferred until the packet has been relayed, and only a few messages are decrypted between two
+ * socket polls. If the queue is full, the oldest message is decrypted immediately, so no message is dropped.
  */
 final class Openings {
     private static final int AT_ONCE = 8;
     private static final int WAITING_MAX = 4096;
     private static final long WAITING_BYTES_MAX = 8_000_000;
 
-    /** Beyond the time in which a copy is cached or its id remembered, and longer with each replay after that. */
+    /**
+     * The time for which a delivered id is remembered. It exceeds the time for which a copy is cached or marked as
+     * seen, and each replay extends it.
+     */
     private static final long DELIVERED_NS = 3 * Lifetime.MAX_MS * 1_000_000L;
 
     private static final int DELIVERED_MAX = 16_384;
 
     /**
-     * A whole message.
+     * A complete encrypted message.
      *
-     * @param packet the only one, or the head
+     * @param packet its only packet or its head
      */
     record Sealed(Groups.Group group, SrpPacket packet, Bytes message, long hops) {}
 
     private final SrpContext context;
     private final Deque<Sealed> waiting = new ArrayDeque<>(0);
-    /** Messages that were delivered: hours later a copy may be cached and relayed again, but not delivered. */
+    /**
+     * The ids of delivered messages. Hours later a copy may be cached and relayed again, but it is not delivered again.
+     */
     private final ExpiringMap<Bytes, Boolean> delivered = new ExpiringMap<>(DELIVERED_MAX);
 
     private long bytes;
@@ -65,7 +70,7 @@ final class Openings {
         }
     }
 
-    /** Opens all that waits, as before the end. */
+    /** Decrypts and delivers all queued messages, for example before shutdown. */
     void finish() {
         while (!waiting.isEmpty()) {
             openOldest();
@@ -90,7 +95,7 @@ final class Openings {
         }
     }
 
-    /** Visits the ids of the messages that were delivered, as far as they are remembered. */
+    /** Visits the remembered ids of delivered messages. */
     void delivered(Consumer<Bytes> visitor) {
         delivered.forEach(context.now(), (id, yes) -> visitor.accept(id));
     }
@@ -100,9 +105,9 @@ final class Openings {
     }
 
     /**
-     * Null, and counted, for what does not open.
+     * Decrypts a message. Returns null and counts a rejection if that fails.
      *
-     * @param once whether a letter of a strict group has to be new and in its time
+     * @param once whether a message of a strict group must be unexpired and not a replay
      */
     SrpEvent.@Nullable Delivered open(Sealed sealed, boolean once) {
         SrpPacket packet = sealed.packet();
@@ -133,20 +138,20 @@ final class Openings {
                         letter.payload());
     }
 
-    /** Whether a letter is in its time and comes for the first time; counted if not. */
+    /** Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise. */
     static boolean isNew(SrpContext context, Groups.Strict strict, StrictSeal.Signed signed) {
         if (ReplayWindow.isOver(signed.letter(), context.epochMs())) {
-            context.reject(SrpRejection.STALE, "letter");
+            context.reject(SrpRejection.STALE, "strict message");
             return false;
         }
         if (!(signed.letter().direct() ? strict.direct() : strict.published()).admit(signed)) {
-            context.reject(SrpRejection.DUPLICATE, "letter");
+            context.reject(SrpRejection.DUPLICATE, "strict message");
             return false;
         }
         return true;
     }
 
-    /** A letter's field as a packet would have it. */
+    /** Converts a field of a strict message to packet form, in which an all-zero value is {@link SrpPacket#UNSET}. */
     static Bytes field(Bytes ofLetter) {
         return ofLetter.isZero() ? SrpPacket.UNSET : ofLetter;
     }

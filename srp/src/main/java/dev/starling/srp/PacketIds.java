@@ -5,43 +5,43 @@ import dev.starling.identity.Hashes;
 import dev.starling.srp.body.JoinText;
 import org.jspecify.annotations.Nullable;
 
-/** Packet ids: how they are made and checked (docs/protocol/srp.md §2). */
+/** Computes and verifies packet ids (docs/protocol/srp.md §2). */
 final class PacketIds {
-    /** The {@code usr4} of an answer in a QUERY, the digit 2. */
+    /** The {@code usr4} of a QUERY response, which is the digit 2. */
     private static final Bytes ANSWER = Bytes.utf8("2");
 
     private PacketIds() {}
 
-    /** The id of a control packet; ids that are not set enter as {@link SrpPacket#UNSET}. */
+    /** Returns the id of a control packet. Unset ids are hashed as {@link SrpPacket#UNSET}. */
     static Bytes control(Bytes previousId, Bytes message, Bytes nextId) {
         return Bytes.wrap(Hashes.sha256(previousId.shared(), message.shared(), nextId.shared()));
     }
 
-    /** The id of an only packet, or of the head of fragments. */
+    /** Returns the id of an unfragmented packet or of a head. */
     static Bytes first(Bytes message) {
         return Bytes.wrap(Hashes.sha256(message.shared()));
     }
 
-    /** The id of the fragment that follows the packet with this id. */
+    /** Returns the id of the fragment that follows the packet with this id. */
     static Bytes next(Bytes packetId, Bytes message) {
         return Bytes.wrap(Hashes.sha256(Hashes.sha256(packetId.shared()), Hashes.sha256(message.shared())));
     }
 
-    /** Whether a packet id is the one that its packet's content demands. */
+    /** The result of verifying a packet id against the packet's content. */
     enum Verdict {
-        /** It is. */
+        /** The id matches. */
         VALID,
-        /** It is not: a forgery, or a sender that makes ids by rules of its own. */
+        /** The id does not match. The packet is forged, or its sender computes ids differently. */
         INVALID,
-        /** This depends on what is not at hand, such as the fragment before. */
+        /** The id depends on data that is not available, such as the preceding fragment. */
         UNKNOWN
     }
 
     /**
-     * Checks a packet's id.
+     * Verifies a packet's id.
      *
-     * @param predecessorId the id of the fragment before, where the packet is a fragment and that one is at hand. The
-     *     first fragment needs none: its {@code previousId} is the head's
+     * @param predecessorId the id of the preceding fragment, or null if the packet is not a fragment or that id is
+     *     unknown. The first fragment does not need it, because its {@code previousId} is the head's id
      */
     static Verdict verify(SrpPacket packet, @Nullable Bytes predecessorId) {
         return switch (packet.type()) {
@@ -52,7 +52,7 @@ final class PacketIds {
         };
     }
 
-    /** The first public relay changes a JOIN and keeps its id. */
+    /** Verifies a JOIN to which the first public relay has added a rendezvous without changing the id. */
     private static Verdict filledIn(SrpPacket join) {
         Bytes id = join.packetId();
         return switch (JoinText.original(
@@ -63,12 +63,15 @@ final class PacketIds {
         };
     }
 
-    /** Whether a QUERY is an answer; every other value of {@code usr4} makes it a question. */
+    /** Returns whether a QUERY is a response. Any other value of {@code usr4} makes it a request. */
     static boolean isAnswer(SrpPacket query) {
         return query.usr4().equals(ANSWER);
     }
 
-    /** An answer made by an application has an id as a PUBLISH; one that left it to the encoder, as a control packet. */
+    /**
+     * Verifies a QUERY response. Its id is computed like a PUBLISH id if the application set it, and like a control
+     * packet's if the encoder did.
+     */
     private static Verdict answered(SrpPacket packet, @Nullable Bytes predecessorId) {
         Verdict verdict = chained(packet, predecessorId);
         return verdict != Verdict.VALID && isControl(packet) ? Verdict.VALID : verdict;

@@ -18,29 +18,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a PUBLISH through a peer (§9): verified, remembered, cached, relayed, and then opened for the application. Nothing that
- * fails the check of its id is remembered, cached or relayed, so that a forgery cannot shut out the original (§2 S).
+ * Handles PUBLISH packets (§9). A packet is verified, marked as seen, cached, relayed and then decrypted for the
+ * application. A packet whose id fails verification is neither marked, cached nor relayed, so a forgery cannot suppress
+ * the original (§2 S).
  */
 final class PublishHandler {
     private static final int GATE_TICKS = 6;
-    /** Forgotten packets are remembered by id until the last copy elsewhere has ended, against replays (§16). */
+    /**
+     * The time for which the id of a removed packet is remembered to prevent replays. By then all other copies have
+     * expired (§16).
+     */
     private static final long FORGOTTEN_NS = Lifetime.MAX_MS * 1_000_000L;
 
-    /** Sources are forged easily: all senders that have not proven theirs share what the cache grants to one. */
+    /**
+     * The sender under which all unvalidated addresses share a single cache quota, because source addresses are easy to
+     * spoof.
+     */
     private static final IpAddress STRANGERS = IpAddress.ANY;
 
-    /** What follows from packets that come. */
+    /** The callbacks for incoming packets. */
     interface Listener {
         void accepted(SrpPacket packet, Origin origin);
 
-        /** One that is known has come once more. */
+        /** Reports a duplicate of a known packet. */
         void again(SrpPacket packet, Origin origin);
 
-        /** A fragment waits for one before it. */
+        /** Reports a fragment that was buffered because its predecessor is missing. */
         void penned(SrpPacket packet, Origin origin);
     }
 
-    /** A state does not say which groups were joined: so long all of it counts as own, for the application to join them again. */
+    /**
+     * The time for which all restored packets count as belonging to joined groups. The persisted state does not list
+     * the groups, so the application needs time to join them again.
+     */
     private static final long REJOIN_NS = 60_000_000_000L;
 
     private final SrpContext context;
@@ -48,9 +58,9 @@ final class PublishHandler {
     private final Listener listener;
     private final Chains chains;
     private final Openings openings;
-    /** Restored packets that are delivered all the same. Looked up, never iterated. */
+    /** The restored packets that have not been read and must still be delivered. The set is never iterated. */
     private Set<Bytes> unread = Set.of();
-    /** Those of them whose group has not been joined yet. */
+    /** The unread packets whose group has not been joined yet. */
     private final Set<Bytes> owed = new HashSet<>(0);
 
     private long restoredOwnUntilNs = Env.NEVER;
@@ -63,12 +73,15 @@ final class PublishHandler {
         chains = new Chains(context.config.limits().fragments(), context.cache);
     }
 
-    /** Whether the packet is cached, or was seen so lately that it is not wanted again. */
+    /** Returns whether the packet is cached or was seen so recently that it is not wanted again. */
     boolean knows(Bytes packetId) {
         return context.cache.get(packetId) != null || context.seenPackets.contains(packetId, context.now());
     }
 
-    /** The first packet of a message that is not in the cache; the id itself where that is not, or where all are. */
+    /**
+     * Returns the id of the first packet of a message that is not cached. Returns the given id if that packet is itself
+     * missing or the message is complete.
+     */
     Bytes firstMissing(Bytes packetId) {
         SrpPacket packet = context.cache.get(packetId);
         for (int index = 0; packet != null && packet.index() == index && SrpPacket.isSet(packet.nextId()); index++) {
@@ -81,7 +94,7 @@ final class PublishHandler {
         return packetId;
     }
 
-    /** Whether the fragment after this one waits for its predecessors here. */
+    /** Returns whether the fragment after this packet is buffered. */
     boolean pensNext(SrpPacket packet) {
         return packet.index() >= 0 && chains.pens(packet, packet.index() + 1, context.now());
     }
@@ -106,7 +119,7 @@ final class PublishHandler {
         }
     }
 
-    /** Accepts a verified packet and then all that waited for it. */
+    /** Accepts a verified packet and then the buffered fragments that waited for it. */
     private void acceptChain(SrpPacket packet, Origin origin) {
         SrpPacket current = packet;
         Origin from = origin;
@@ -146,14 +159,14 @@ final class PublishHandler {
         multicast.relay(packet, origin.from());
     }
 
-    /** Remembers and caches a verified packet, and tells those that keep state. */
+    /** Marks a verified packet as seen, caches it, and emits the events for persistent storage. */
     void store(SrpPacket packet, @Nullable Endpoint from) {
         context.seenPackets.remember(
                 packet.packetId(),
                 context.now() + GATE_TICKS * context.config.timers().keepalive());
         if (context.now() >= restoredOwnUntilNs) {
             restoredOwnUntilNs = Env.NEVER;
-            // Among them may be own and unread messages of a group that a later life joins.
+            // The spared packets may include own and unread messages of a group that a later run joins.
             long spared = context.setup.indexed() ? 0 : context.config.limits().cacheBytes() / 2;
             context.cache.markForeign(kept -> !context.groups.joined(kept), spared);
         }
@@ -169,7 +182,7 @@ final class PublishHandler {
                 context.storedAtMs = context.epochMs();
                 context.emit(new SrpEvent.Stored(packet, from));
                 if (!evicted.isEmpty()) {
-                    // Else a replay of what was evicted would be delivered again (§16).
+                    // Otherwise a replay of an evicted packet would be delivered again (§16).
                     evicted.forEach(id -> context.seenPackets.remember(id, context.now() + FORGOTTEN_NS));
                     evicted.forEach(id -> context.evictions.add(id, context.now() + FORGOTTEN_NS));
                     context.emit(new SrpEvent.Removed(evicted));
@@ -185,7 +198,7 @@ final class PublishHandler {
         return SrpPacketFields.INSTANCE.left(packet, ttlMs);
     }
 
-    /** Takes packets of the last life, verified again; none is delivered or relayed. */
+    /** Verifies and caches the packets of the previous run, without delivering or relaying them. */
     void restore(List<SrpPacket> packets) {
         List<SrpPacket> ordered = new ArrayList<>();
         List<Bytes> over = new ArrayList<>();
@@ -201,7 +214,7 @@ final class PublishHandler {
         if (!ordered.isEmpty()) {
             restoredOwnUntilNs = context.now() + (context.setup.indexed() ? 0 : REJOIN_NS);
         }
-        // Message by message, each head before its fragments: room is then made at the cost of the oldest alone.
+        // Sort by message with each head before its fragments, so that only the oldest messages are evicted.
         Map<Bytes, Integer> places = new HashMap<>();
         ordered.stream()
                 .filter(packet -> packet.index() <= 0)
@@ -231,14 +244,14 @@ final class PublishHandler {
         }
     }
 
-    /** Expired packets go, once more into the world while they have not travelled far (§4 S). */
+    /** Removes expired packets, and multicasts each once more if it has not reached the hop limit (§4 S). */
     void expire() {
         List<Bytes> gone = new ArrayList<>();
         for (SrpPacket packet : context.cache.expire(context.now(), 256)) {
             gone.add(packet.packetId());
             long untilNs = context.now() + FORGOTTEN_NS + Lifetime.beyondUsualNs(packet.ttlMs());
             context.seenPackets.remember(packet.packetId(), untilNs);
-            // One millisecond is what has used up its time: it is not sent again.
+            // A ttl of one millisecond marks a packet whose lifetime is over, which is not sent again.
             if (context.config.repair().rebroadcast() && packet.hops() < SrpContext.HOPS_MAX && packet.ttlMs() > 1) {
                 multicast.atRandom(packet);
             }
@@ -248,7 +261,10 @@ final class PublishHandler {
         }
     }
 
-    /** Delivers what came for a group before it was joined, in this life or unread in an earlier one, the oldest first. */
+    /**
+     * Delivers the cached messages of a newly joined group, oldest first. These arrived earlier in this run or were
+     * left unread in a previous one.
+     */
     void deliverCached(ClusterKeys keys) {
         GroupId group = Groups.idOf(keys);
         List<SrpPacket> due = new ArrayList<>();
@@ -261,7 +277,8 @@ final class PublishHandler {
                 due.add(packet);
                 continue;
             }
-            // The cache knows its packets, but anybody can cut the same letter into others.
+            // The cache detects duplicate packets, but an attacker can refragment a message, so add it to the replay
+            // window.
             Groups.Strict strict = context.groups.of(keys).strict();
             Openings.Sealed sealed = strict == null ? null : whole(packet);
             if (strict != null && sealed != null) {
@@ -277,7 +294,7 @@ final class PublishHandler {
         owed.addAll(packetIds);
     }
 
-    /** The messages that are here and will not be delivered from now on. */
+    /** Returns the ids of the messages that are present but will not be delivered from now on. */
     List<Bytes> past() {
         List<Bytes> ids = context.cache.ownAndRestored();
         ids.removeIf(unread::contains);
@@ -311,7 +328,7 @@ final class PublishHandler {
         }
     }
 
-    /** A cached message of a joined group, opened; null where it is not whole, or does not open. */
+    /** Decrypts a cached message of a joined group. Returns null if it is incomplete or cannot be decrypted. */
     SrpEvent.@Nullable Delivered read(Bytes packetId) {
         SrpPacket packet = context.cache.get(packetId);
         Openings.Sealed sealed = packet == null ? null : whole(packet);
@@ -333,7 +350,7 @@ final class PublishHandler {
         return numbers == null || fragments == null ? null : Fragments.compose(numbers, fragments);
     }
 
-    /** Finds out how reference peers name a message of several packets that is whole in the cache. */
+    /** Computes the ids by which reference peers know a fragmented message, if it is completely cached. */
     void learnComposed(Bytes headId) {
         SrpPacket head = context.cache.get(headId);
         Bytes message = head == null || context.composed.knows(headId, context.now()) ? null : composed(head);

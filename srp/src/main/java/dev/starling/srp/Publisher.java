@@ -18,15 +18,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Own messages: signed, sealed, cut, cached at once, and multicast as soon as the own reachability is known and anybody
- * is there, at the pace that the send queue takes.
+ * Publishes local messages. A message is signed, encrypted, fragmented and cached immediately. It is multicast once the
+ * NAT type is known and a peer is connected, at the rate that the send queue accepts.
  */
 final class Publisher {
     private static final int ID_LENGTH = 32;
-    /** So long a message to one peer of a strict group is believed. */
+    /** The validity period of a message to a single peer in a strict group. */
     private static final int DIRECT_LIFE_MS = 60_000;
 
-    /** Packets that wait for a network or for their turn. */
+    /** The maximum number of packets that wait for a connection or for send capacity. */
     private static final int OUTBOX_MAX = 8192;
 
     private static final long PACE_NS = 4_000_000L;
@@ -36,12 +36,15 @@ final class Publisher {
     private final Multicast multicast;
     private final PublishHandler publishHandler;
     private final Handovers handovers;
-    /** Messages of one packet and fragments take turns, so that a word does not wait for a file. */
+    /**
+     * The queue of single-packet messages. It alternates with the fragment queue, so a short message does not wait
+     * behind a file.
+     */
     private final Deque<Bytes> singles = new ArrayDeque<>(0);
 
     private final Deque<Bytes> fragments = new ArrayDeque<>(0);
     private boolean singleWasLast;
-    // Looked up, never iterated.
+    // This set is never iterated.
     private final Set<Bytes> unsent = new HashSet<>();
     private long nextNs = Env.NEVER;
 
@@ -58,17 +61,17 @@ final class Publisher {
         this.handovers = handovers;
     }
 
-    /** Own packets that wait for a network or for their turn. */
+    /** Returns the number of local packets that wait for a connection or for send capacity. */
     int waiting() {
         return singles.size() + fragments.size();
     }
 
-    /** Whether this one does. */
+    /** Returns whether the packet has not been sent yet. */
     boolean waits(Bytes packetId) {
         return unsent.contains(packetId);
     }
 
-    /** Seals and stores a message; returns its packet ids, or null when it was refused and the failure told. */
+    /** Encrypts and caches a message. Returns its packet ids, or null after emitting a failure event. */
     @Nullable
     List<Bytes> publish(SrpCommand.Publish command) {
         long packets = 1
@@ -83,7 +86,7 @@ final class Publisher {
         }
         Bytes after = command.after() == null ? SrpPacket.UNSET : command.after();
         if (after.length() != ID_LENGTH && !after.equals(SrpPacket.UNSET)) {
-            fail(command.token(), "a packet id, which a message follows, has 32 bytes, not " + after.length());
+            fail(command.token(), "the id of the preceding message must have 32 bytes, not " + after.length());
             return null;
         }
         if (waiting() + packets > OUTBOX_MAX) {
@@ -126,10 +129,10 @@ final class Publisher {
     }
 
     /**
-     * Signs and seals a message. In an ordinary group the event's name, the signer and the signature go into the packet's user fields (§13), in
-     * a strict one under the seal (§19).
+     * Signs and encrypts a message. In an ordinary group, the event hash, signer and signature go into the packet's
+     * user fields (§13). In a strict group they are encrypted with the message (§19).
      *
-     * @param about the message that it follows, or the one peer that it is for
+     * @param about the id of the preceding message, or of the single recipient
      */
     static Bytes seal(
             SrpContext context,
@@ -160,7 +163,7 @@ final class Publisher {
         return sealed;
     }
 
-    /** One more than the predecessor's clock, and beyond its other successors (§2). */
+    /** Returns a clock that is one more than the predecessor's, or higher than those of its other successors (§2). */
     private long clockAfter(Bytes after, Bytes link) {
         if (!SrpPacket.isSet(after)) {
             return 1;
@@ -178,7 +181,7 @@ final class Publisher {
         return nextNs;
     }
 
-    /** The network has come or changed: what waits may go. */
+    /** Resumes sending after the connectivity has changed. */
     void wake() {
         if (waiting() > 0) {
             nextNs = context.now();
@@ -193,7 +196,7 @@ final class Publisher {
         if (!context.ready() || !context.peers.anyDirect(contacts::alive)) {
             return;
         }
-        // Where nobody keeps up, as behind a slow line, the rest waits for an answer.
+        // If no peer can take more, as on a slow link, the remaining packets wait.
         while (!context.isSendingAllItMay()) {
             boolean single = !singles.isEmpty() && multicast.hasRoom(SendClass.PUBLISH);
             boolean fragment = !fragments.isEmpty() && multicast.hasRoom(SendClass.FRAGMENT);
@@ -208,7 +211,10 @@ final class Publisher {
         }
     }
 
-    /** Before the end: as many more as can still leave. The others are in the cache, and so in a state folder. */
+    /**
+     * Sends a last burst of packets before shutdown. The rest remain in the cache and thus in the state folder, if
+     * there is one.
+     */
     void finish() {
         for (int i = 0; i < SrpContext.LAST_BURST && context.ready() && waiting() > 0; i++) {
             send((singles.isEmpty() ? fragments : singles).remove());

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QUERY (§10): questions go to everybody, answers come back along the route the question took. The reference multicasts
- * answers; here each hop remembers who asked.
+ * Handles QUERY packets (§10). A query is multicast, and its responses return along the reverse path, for which each
+ * hop remembers the sender. The reference implementation multicasts responses instead.
  */
 final class Queries {
     private static final Bytes QUESTION = Bytes.utf8("1");
@@ -24,13 +24,13 @@ final class Queries {
     private static final long NEXT_FRAGMENT_NS = 10_000_000_000L;
     private static final long OWN_NS = 60_000_000_000L;
 
-    /** Where an answer goes. */
+    /** The next hop for the responses to a query. */
     private record Route(Endpoint to, int socket) {}
 
-    /** What an own question is for. */
+    /** A local query: either the application's, or a fetch of one packet. */
     private record Own(long token, boolean fetch) {}
 
-    /** Takes packets that came as answers to a question for them. */
+    /** The callback for packets that arrive in response to a fetch. */
     interface Fetched {
         void packet(SrpPacket packet, Endpoint from);
     }
@@ -52,11 +52,11 @@ final class Queries {
                 context.config.limits().fragments());
     }
 
-    /** Asks everybody. */
+    /** Multicasts an application query. */
     void ask(SrpCommand.Query command) {
         int bytes = command.json().length();
         if (bytes > SrpPacket.MESSAGE_MAX) {
-            String reason = "a question has at most " + SrpPacket.MESSAGE_MAX + " bytes, not " + bytes;
+            String reason = "a query must have at most " + SrpPacket.MESSAGE_MAX + " bytes, not " + bytes;
             context.emit(new SrpEvent.Failed(command.token(), reason));
             return;
         }
@@ -71,7 +71,7 @@ final class Queries {
         multicast.send(packet, List.of(), List.of());
     }
 
-    /** Asks one neighbour for one packet. */
+    /** Requests one packet from one neighbour. */
     void fetch(KnownPeer peer, Bytes packetId) {
         Bytes queryId = context.randomBytes(ID_LENGTH);
         own.put(queryId, new Own(0, true), context.now() + OWN_NS);
@@ -136,7 +136,7 @@ final class Queries {
         Bytes wanted = question.packetId();
         SrpPacket cached = wanted == null ? null : context.cache.handover(wanted, context.now());
         if (cached != null) {
-            // A copy: the stored packet keeps its type (§10 S).
+            // Send a copy, so that the cached packet retains its type (§10 S).
             context.send(
                     from,
                     socket,
@@ -157,7 +157,7 @@ final class Queries {
         }
     }
 
-    /** Sends the application's answer back the way the question came. */
+    /** Sends the application's response along the reverse path of the query. */
     void answer(SrpCommand.Answer command) {
         Route route = routes.get(command.queryId(), context.now());
         if (route == null) {
@@ -193,7 +193,7 @@ final class Queries {
         context.seenPackets.remember(
                 seen, context.now() + context.config.timers().keepalive());
         if (mine != null) {
-            // On a slow path a long answer takes longer than a question waits for its beginning.
+            // On a slow path, a long response can outlast the query's timeout, so each fragment extends it.
             own.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
             deliver(mine, from, packet);
             return;

@@ -17,41 +17,47 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The difference of two Starling peers' caches, by sketches (§18).
+ * Reconciles the caches of two Starling peers with sketches (§18).
  *
  * <pre>
- *   probe: hash, tally  ──►   equal: nothing
- *                       ◄──   symbols, as many as the tally suggests
- *   what the other lacks ─►
- *   want: names         ──►
- *                       ◄──   what was wanted
+ *   probe: hash, tally   ──►   equal hashes: no response
+ *                        ◄──   symbols, as many as the tally suggests
+ *   missing packets      ──►
+ *   want: short ids      ──►
+ *                        ◄──   the wanted packets
  * </pre>
  *
- * Who answers keeps nothing; who asks keeps the symbols until they suffice, and asks for more where they do not.
+ * <p>The responder is stateless. The initiator stores the symbols until they decode, and requests more if they do not.
  */
 final class Reconciliations {
     private static final long MS = 1_000_000L;
-    /** Caches that differ by more than these tell are compared by summaries. */
+    /** The maximum number of symbols. Caches that differ by more than these can decode are compared by summaries. */
     private static final int SYMBOLS_MAX = 16_384;
 
-    /** So many of the youngest packets that it lacks go to a full cache unasked; it asks for the others, unless it has evicted them. */
+    /**
+     * The number of most recent missing packets that are pushed to a full cache unsolicited. That peer requests the
+     * others unless it has evicted them.
+     */
     private static final int UNASKED_MAX = 32;
 
     private static final int OPEN_MAX = 16;
     private static final int ATTEMPTS_MAX = 4;
-    /** How long the rest of the symbols is waited for, and how long those that were asked for. */
+    /** The timeout for the remaining symbols of a batch. The next constant is the timeout for requested symbols. */
     private static final long REST_NS = 100 * MS;
 
     private static final long MORE_NS = 600 * MS;
-    /** How long after a probe symbols may be its answer. */
+    /** The time after a probe in which symbols are accepted as its response. */
     private static final long ANSWER_NS = 5000 * MS;
 
-    /** Ids that are gone through a second, some 10 % of a core; and by one peer's notes. */
+    /**
+     * The number of ids processed per second, which takes about 10 % of a core. The next constant divides it to give
+     * one peer's share.
+     */
     private static final long WORK_PER_SECOND = 1_000_000;
 
     private static final int PEER_SHARE = 4;
 
-    /** Symbols of one peer that have come so far. */
+    /** The symbols received from one peer so far. */
     private static final class Incoming {
         final long salt;
         final long hash;
@@ -74,7 +80,11 @@ final class Reconciliations {
     private final RateTable<Bytes> workFor;
     private int lastDifference;
 
-    /** @param bySummaries compares with a peer whose cache differs too much for a sketch */
+    /**
+     * Creates the reconciler.
+     *
+     * @param bySummaries the fallback for a peer whose cache differs too much for a sketch
+     */
     Reconciliations(SrpContext context, Handovers handovers, Consumer<KnownPeer> bySummaries) {
         this.context = context;
         this.handovers = handovers;
@@ -98,19 +108,22 @@ final class Reconciliations {
         return probe.hash() == hash();
     }
 
-    /** Whether symbols of this peer are being collected. */
+    /** Returns whether symbols from this peer are being collected. */
     boolean goesOn(KnownPeer peer) {
         return open.containsKey(peer);
     }
 
-    /** How many ids differed at the latest comparison, without those that are being handed over; then 0 until the next. */
+    /**
+     * Returns the number of ids that differed in the latest comparison, excluding those being pushed, and resets it to
+     * 0.
+     */
     int takeLastDifference() {
         int difference = lastDifference;
         lastDifference = 0;
         return difference;
     }
 
-    /** A peer's cache differs from ours. */
+    /** Handles a probe from a peer whose cache differs from the local one. */
     void onProbe(KnownPeer peer, Note.Probe probe) {
         int ours = context.cache.packets();
         if (ours == 0) {
@@ -127,7 +140,8 @@ final class Reconciliations {
         }
         long least = Math.abs((long) probe.packets() - ours);
         long differences = Math.clamp(context.cache.tally().differences(probe.tally()), least, least + 2L * ours);
-        // Summaries would hand a full cache all that it has evicted, so symbols are tried wherever they might do.
+        // Summaries would push a full cache all the packets that it has evicted, so try symbols whenever they might
+        // suffice.
         boolean anyFull = peer.full || context.evictions.any(context.now());
         if (anyFull ? least > SYMBOLS_MAX * 2 / 3 : differences > SYMBOLS_MAX / 2) {
             bySummaries.accept(peer);
@@ -154,13 +168,19 @@ final class Reconciliations {
         }
     }
 
-    /** A small note makes us go through the whole cache: no peer gets more than its share of that, nor all together. */
+    /**
+     * Returns whether the work budget allows a pass over the cache. A small note triggers such a pass, so the work is
+     * limited per peer and in total.
+     */
     private boolean mayWork(KnownPeer peer, int symbols) {
         return allowed(
                 peer, workFor.take(peer.id, cost(symbols), context.now()) && work.take(cost(symbols), context.now()));
     }
 
-    /** What we have asked for ourselves counts against that peer's share only: others cannot use it up. */
+    /**
+     * Returns whether the work budget allows decoding. Locally initiated work counts only against that peer's share, so
+     * other peers cannot exhaust it.
+     */
     private boolean mayDecode(KnownPeer peer, int symbols) {
         return allowed(peer, workFor.take(peer.id, cost(symbols), context.now()));
     }
@@ -226,7 +246,7 @@ final class Reconciliations {
             return;
         }
         int gap = incoming.known.nextClearBit(0);
-        // So many never come whole over a lossy path, where each new packet makes them begin again.
+        // On a lossy path this many symbols never arrive completely, because each new packet restarts them.
         if (gap == SYMBOLS_MAX || (count == SYMBOLS_MAX && incoming.attempts + 1 >= ATTEMPTS_MAX)) {
             bySummaries.accept(peer);
         } else if (++incoming.attempts < ATTEMPTS_MAX && open.size() < OPEN_MAX) {
@@ -235,7 +255,7 @@ final class Reconciliations {
             open.put(peer, incoming);
             context.send(peer, new Note.More(incoming.salt, incoming.hash, gap, end), SendClass.CONTROL);
         } else {
-            context.reject(SrpRejection.BAD_BODY, "symbols that tell no difference");
+            context.reject(SrpRejection.BAD_BODY, "undecodable symbols");
         }
     }
 

@@ -21,15 +21,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out the own public endpoint and NAT type from what two or three other peers see (§5).
+ * Detects the local public endpoint and NAT type by reflection, from the addresses that two or three other peers
+ * observe (§5).
  *
  * <pre>
- * IDLE --two candidates, or one and enough waiting--> PROBING --probe port seen, or time--> REFLECTING --> IDLE
- *   ^---------------- back-off 256·k ms ---------------------------------------------------------'  (no answers)
+ * IDLE --two candidates, or one after a wait--> PROBING --probe port seen, or timeout--> REFLECTING --> IDLE
+ *   ^---------------- backoff 256·k ms -------------------------------------------------------'  (no responses)
  * </pre>
  *
- * Better than the reference: one id a reflector, each answer bound to the endpoint that was asked, questions repeated
- * against loss, the end as soon as everything has been heard, and an end also with a single reflector.
+ * <p>Unlike the reference implementation, it uses a separate id per reflector, binds each response to the queried
+ * endpoint, retransmits requests, finishes as soon as all responses have arrived, and also works with a single
+ * reflector.
  */
 final class Reflection {
     private static final long MS = 1_000_000L;
@@ -47,7 +49,7 @@ final class Reflection {
         END
     }
 
-    /** One peer that was asked in the second stage. */
+    /** A peer that is asked for the observed address. */
     private static final class Reflector {
         final Endpoint endpoint;
         final String id;
@@ -63,7 +65,7 @@ final class Reflection {
         }
     }
 
-    /** Takes the outcome. */
+    /** The callback for the detected NAT type and public endpoint. */
     interface Outcome {
         void reachable(int natBits, Endpoint endpoint);
     }
@@ -80,7 +82,7 @@ final class Reflection {
     private long waitingSinceNs = Env.NEVER;
     private @Nullable Reflector first;
     private @Nullable Endpoint probeSeen;
-    /** Whether the last outcome rests on one reflector only and is worth repeating. */
+    /** Whether the last result relies on a single reflector, so that the detection should be repeated. */
     private boolean doubtful;
 
     Reflection(SrpContext context, Outcome outcome) {
@@ -93,7 +95,7 @@ final class Reflection {
         return timers.nextNs();
     }
 
-    /** Begins soon, unless under way. */
+    /** Schedules a detection unless one is in progress. */
     void start() {
         if (!context.setup.indexed() && stage == Stage.IDLE) {
             waitingSinceNs = Math.min(waitingSinceNs, context.now());
@@ -101,7 +103,7 @@ final class Reflection {
         }
     }
 
-    /** Begins from nothing, after a change of network. */
+    /** Discards the earlier result and starts again after a network change. */
     void restart() {
         stage = Stage.IDLE;
         attempt = 1;
@@ -113,13 +115,13 @@ final class Reflection {
         start();
     }
 
-    /** A router has mapped a port to the main socket; null for no longer. */
+    /** Sets the endpoint that a router has mapped to the main socket, or null if the mapping has ended. */
     void mapped(@Nullable Endpoint outer) {
         door.mapped(outer);
         tell();
     }
 
-    /** What others see counts, unless they get in at a port that the router has mapped. */
+    /** Reports the result. A verified port mapping takes precedence over the observed endpoint. */
     private void tell() {
         Endpoint own = seen;
         if (own == null) {
@@ -134,7 +136,10 @@ final class Reflection {
         }
     }
 
-    /** Whether a peer sees us at another place than the others did; where each sees another port, the address counts. */
+    /**
+     * Returns whether an observed endpoint differs from the detected one. Behind a symmetric NAT, only the address is
+     * compared.
+     */
     boolean isElsewhere(Endpoint now) {
         Endpoint before = seen;
         return before != null
@@ -145,7 +150,7 @@ final class Reflection {
         return stage == Stage.IDLE;
     }
 
-    /** A candidate has come: if we wait for one, look again. */
+    /** Handles a newly connected candidate by retrying a detection that lacked reflectors. */
     void candidateHeard() {
         if (stage == Stage.IDLE && (context.natBits == 0 || doubtful) && waitingSinceNs != Env.NEVER) {
             timers.setNoLaterThan(Timer.START, context.now());
@@ -177,7 +182,7 @@ final class Reflection {
                         || peer.natBits == NatType.UNRESTRICTED.bits()
                         || peer.natBits == NatType.ADDR_RESTRICTED.bits()));
         PeerTable.sample(found, found.size(), context.random());
-        // Whom the user has named is believed before those who came by themselves, and may all be one liar's.
+        // Prefer configured peers, because peers that connected on their own may all belong to one attacker.
         found.sort(Comparator.comparing(peer -> !context.budget.isTrusted(peer.endpoint)));
         return found;
     }
@@ -205,7 +210,7 @@ final class Reflection {
         askProbe();
     }
 
-    /** The first candidate, then others at other addresses, then the rest; three at most. */
+    /** Selects up to three reflectors: the first candidate, then those at other addresses, then the rest. */
     private static List<KnownPeer> differentAddressesFirst(List<KnownPeer> candidates) {
         List<KnownPeer> chosen = new ArrayList<>();
         List<IpAddress> addresses = new ArrayList<>();
@@ -282,7 +287,7 @@ final class Reflection {
         askReflectors();
     }
 
-    /** Takes a PONG that carries a reflection id; false when it is none of ours. */
+    /** Handles a PONG with a reflection id. Returns false if it does not match a pending request. */
     boolean onPong(int socket, Endpoint from, SrpBody.Pong pong) {
         String id = pong.reflectionId();
         IpAddress address = pong.address();
@@ -364,7 +369,7 @@ final class Reflection {
         return Observations.mapping(local == null ? 0 : local.port(), own);
     }
 
-    /** Only the first reflector had been sent to from the probe socket, and at its main socket. */
+    /** Derives the filtering behaviour. The probe socket has contacted only the main socket of the first reflector. */
     private Filtering filtering(Endpoint own) {
         Reflector contacted = first;
         boolean strangers = false;
@@ -376,7 +381,7 @@ final class Reflection {
                 strangers |= !known;
             }
         }
-        // A single reflector on loopback: nothing can stand between.
+        // With a single reflector on loopback, no filter can be in between.
         boolean unfiltered = doubtful && otherPorts && own.ip().isLoopback();
         return Filtering.of(strangers || unfiltered, otherPorts);
     }

@@ -6,18 +6,19 @@ import dev.starling.srp.body.SrpBodies;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams of SRP version 6 (docs/protocol/srp.md §1): four magic bytes, a fixed header of big-endian integers, then
- * eleven fields with 16-bit lengths. Bodies are opaque here; {@link SrpBodies} reads the JSON ones.
+ * The encoder and decoder of SRP version 6 datagrams (docs/protocol/srp.md §1). A datagram has four magic bytes, a
+ * fixed header of big-endian integers, and eleven fields with 16-bit lengths. Bodies are opaque here; {@link SrpBodies}
+ * parses those that are JSON.
  */
 public final class SrpCodec {
-    /** Magic, type, version, clock, hops, index and ttl. */
+    /** The length of the magic, type, version, clock, hops, index and ttl fields. */
     static final int HEADER_BYTES = 23;
 
     private static final int MAGIC = 0x03050b11;
     private static final byte OPENER = 1;
     private static final long U32_MAX = 0xffff_ffffL;
 
-    /** §1: the reference writes this clock as 0, so that the counter never leaves 31 bits. */
+    /** The clock value that the reference implementation writes as 0, so that the counter stays within 31 bits (§1). */
     private static final long CLOCK_WRAP = 2_000_000_000L;
 
     private static final int ID_MAX = 32;
@@ -25,32 +26,32 @@ public final class SrpCodec {
 
     private SrpCodec() {}
 
-    /** Whether a datagram says that it is a PUBLISH or a STREAM; nothing else of it is looked at. */
+    /** Returns whether the type byte of a datagram is PUBLISH or STREAM, without checking anything else. */
     static boolean isMessage(byte[] datagram) {
         int type = datagram.length > Integer.BYTES ? datagram[Integer.BYTES] : 0;
         return type == SrpType.PUBLISH.code() || type == SrpType.STREAM.code();
     }
 
-    /** What {@link #decode} makes of a datagram. */
+    /** The result of {@link #decode}. */
     public sealed interface Decoded {
         /**
-         * A packet.
+         * A valid packet.
          *
-         * @param consumed how many bytes it took; what follows them is ignored
+         * @param consumed the length of the packet in bytes; any further bytes are ignored
          */
         record Ok(SrpPacket packet, int consumed) implements Decoded {}
 
         /**
-         * Not a packet.
+         * A datagram that is not a valid packet.
          *
-         * @param detail the offending value and what was expected, for people
+         * @param detail a human-readable description of the offending and the expected value
          */
         record Refused(SrpRejection reason, String detail) implements Decoded {}
     }
 
     /**
-     * Reads a datagram. Takes any version and tolerates trailing bytes, as the reference does; refuses a signature that
-     * is cut short, which the reference accepts. Never throws, and keeps no reference to {@code data}.
+     * Decodes a datagram. Like the reference implementation, it accepts any version and trailing bytes; unlike it, it
+     * rejects a truncated signature. It never throws and does not retain {@code data}.
      */
     public static Decoded decode(byte[] data) {
         if (data.length == 1 && data[0] == OPENER) {
@@ -75,15 +76,15 @@ public final class SrpCodec {
     }
 
     /**
-     * Writes a packet as the protocol wants it: a clock of 2 000 000 000 becomes 0 (§1).
+     * Encodes a packet. As the protocol requires, a clock of 2 000 000 000 is written as 0 (§1).
      *
-     * @throws IllegalArgumentException when a field is longer than its maximum or a number does not fit its width
+     * @throws IllegalArgumentException if a field exceeds its maximum length or a number does not fit its width
      */
     public static byte[] encode(SrpPacket packet) {
         return encode(packet, packet.clock() == CLOCK_WRAP ? 0 : packet.clock());
     }
 
-    /** Reads the JSON body of a packet; refused for a type that has none. Never throws. */
+    /** Parses the JSON body of a packet, or refuses a packet whose type has no such body. It never throws. */
     static SrpBodies.Parsed body(SrpPacket packet) {
         BodyType type = switch (packet.type()) {
             case PING -> BodyType.PING;
@@ -98,12 +99,15 @@ public final class SrpCodec {
                 : SrpBodies.parse(type, packet.message());
     }
 
-    /** A counter as {@code clock} holds it: beyond 31 bits, where a stranger's or a stored one may be, it begins anew (§1). */
+    /**
+     * Converts a counter to a {@code clock} value. A counter outside the valid range, such as an untrusted or stored
+     * one, wraps to 0 (§1).
+     */
     static long clock(long counter) {
         return counter >= 0 && counter < CLOCK_WRAP ? counter : 0;
     }
 
-    /** Writes a packet with exactly its own numbers: for showing and rebuilding what was seen. */
+    /** Encodes a packet without wrapping its clock, to reproduce a captured datagram exactly. */
     static byte[] encodeVerbatim(SrpPacket packet) {
         return encode(packet, packet.clock());
     }
@@ -135,7 +139,7 @@ public final class SrpCodec {
         return out;
     }
 
-    /** The size of a packet as a datagram: 45 bytes and its fields (§1). */
+    /** Returns the encoded size of a packet, which is 45 bytes plus its fields (§1). */
     static int encodedBytes(SrpPacket p) {
         return HEADER_BYTES
                 + 11 * 2
@@ -154,14 +158,14 @@ public final class SrpCodec {
 
     private static void within(String name, long value, long max) {
         if (value < 0 || value > max) {
-            throw new IllegalArgumentException(name + " lies in 0…" + max + ", not " + value);
+            throw new IllegalArgumentException(name + " must be in 0…" + max + ", not " + value);
         }
     }
 
     private static int putField(byte[] out, int at, String name, Bytes value, int max) {
         int length = value.length();
         if (length > max) {
-            throw new IllegalArgumentException(name + " has at most " + max + " bytes, not " + length);
+            throw new IllegalArgumentException(name + " must have at most " + max + " bytes, not " + length);
         }
         putShort(out, at, length);
         System.arraycopy(value.shared(), 0, out, at + 2, length);
@@ -178,7 +182,7 @@ public final class SrpCodec {
         putShort(out, at + 2, value);
     }
 
-    /** One pass over a datagram whose magic and type are known good. Stops reading at the first error. */
+    /** Reads a datagram whose magic and type are valid in one pass, and stops at the first error. */
     private static final class Reader {
         private final byte[] data;
         private int at = HEADER_BYTES;
@@ -189,7 +193,7 @@ public final class SrpCodec {
         }
 
         Decoded packet(SrpType type) {
-            // Java evaluates arguments from left to right: the order of the fields on the wire.
+            // Java evaluates arguments from left to right, which is the order of the fields on the wire.
             SrpPacket packet = new SrpPacket(
                     type,
                     u16(5),

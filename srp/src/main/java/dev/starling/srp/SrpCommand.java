@@ -5,30 +5,31 @@ import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application asks of an {@link SrpMachine}. Tokens are chosen by the caller and come back in the {@link
- * SrpEvent}s that answer.
+ * A command from the application to an {@link SrpMachine}. The caller chooses the tokens, and the resulting
+ * {@link SrpEvent}s echo them.
  */
 public sealed interface SrpCommand {
-    /** Take up an earlier life's state; before anything else, at most once. */
+    /** Restores the state of an earlier run. It must precede all other commands and may be given at most once. */
     record Restore(SrpState state) implements SrpCommand {}
 
-    /** Learn of a publicly reachable peer to begin with. */
+    /** Adds a publicly reachable bootstrap peer. */
     record AddBootstrap(Endpoint endpoint) implements SrpCommand {}
 
-    /** Join a group: announce ourselves, deliver its messages. Idempotent. */
+    /** Joins a group, so that the peer announces itself there and delivers its messages. The command is idempotent. */
     record Join(ClusterKeys keys) implements SrpCommand {}
 
-    /** Stop announcing and delivering. */
+    /** Leaves a group, which stops announcements and deliveries. */
     record Leave(Bytes clusterId, Bytes subclusterId) implements SrpCommand {}
 
     /**
-     * Seal, fragment, cache and multicast a message. Answered by {@link SrpEvent.Published}, then by {@link
-     * SrpEvent.Holders} each time a further peer is known to hold all of it; or by {@link SrpEvent.Failed}.
+     * Encrypts, fragments, caches and multicasts a message. The result is {@link SrpEvent.Failed} or
+     * {@link SrpEvent.Published}. With confirmation, {@link SrpEvent.Holders} follows whenever another peer is known to
+     * hold the whole message.
      *
-     * @param event the name of the event layer, or null for a bare packet
+     * @param event the event name, or null for a bare packet
      * @param after the packet id of the message that this one follows, or null
-     * @param ttlMs lifetime, at most 7 days; 0, and anything from 6 to 12 hours, for the default
-     * @param confirm whether to find out who holds it (costs about 300 bytes a packet and peer)
+     * @param ttlMs the lifetime, at most 7 days; 0 and any value from 6 to 12 hours select the default
+     * @param confirm whether to determine which peers hold the message, at about 300 bytes per packet and peer
      */
     record Publish(
             long token,
@@ -40,12 +41,13 @@ public sealed interface SrpCommand {
             boolean confirm)
             implements SrpCommand {}
 
-    /** Find out who holds a publication after all. Answered by {@link SrpEvent.Holders}. */
+    /** Starts to determine which peers hold an earlier publication. The results are {@link SrpEvent.Holders} events. */
     record Confirm(long token) implements SrpCommand {}
 
     /**
-     * Send a message to one known peer, directly or through its proxy; unreliable, like a datagram. Answered by {@link
-     * SrpEvent.Failed} only when the peer is not known, or too much waits for it.
+     * Sends a message to one known peer, directly or through its proxy. Delivery is unreliable, as for a datagram. The
+     * only result is {@link SrpEvent.Failed}, if the peer is unknown, the message is too large or too much data is
+     * queued.
      *
      * @param to the peer's id, 32 bytes
      */
@@ -56,35 +58,42 @@ public sealed interface SrpCommand {
             @Nullable String event,
             Bytes message) implements SrpCommand {}
 
-    /** The same, answered by {@link SrpEvent.Sent} when its last packet has left, or by {@link SrpEvent.Failed} when that will not be. */
+    /**
+     * Sends a {@link Stream} and reports {@link SrpEvent.Sent} once its last packet has been sent, or
+     * {@link SrpEvent.Failed} if it cannot be sent.
+     */
     record AwaitedStream(Stream stream) implements SrpCommand {}
 
     /**
-     * Ask everybody. Answers come as {@link SrpEvent.Answered}.
+     * Multicasts a query. Responses arrive as {@link SrpEvent.Answered}.
      *
-     * @param json the question, a JSON object in ASCII
+     * @param json the query, a JSON object in ASCII
      */
     record Query(long token, Bytes clusterId, Bytes subclusterId, Bytes json) implements SrpCommand {}
 
-    /** Ask for a packet by its id; a packet that comes is verified, cached and delivered as usual. */
+    /** Requests a packet by its id. If it arrives, it is verified, cached and delivered as usual. */
     record Fetch(Bytes packetId) implements SrpCommand {}
 
-    /** Answer a {@link SrpEvent.Asked}, within a tick of it. */
+    /** Responds to an {@link SrpEvent.Asked} event, which must happen within one tick. */
     record Answer(Bytes queryId, Bytes message) implements SrpCommand {}
 
-    /** Forget the peers and find out the NAT again, as after a change of network. */
+    /** Drops all connections and detects the NAT type again, for example after a network change. */
     record Reconnect() implements SrpCommand {}
 
-    /** The networks that this machine is in have changed: the peers are told at once where we are, and nobody is forgotten. */
+    /**
+     * Reports that the host's networks have changed. The peer announces its address to all connected peers immediately
+     * and drops no connection.
+     */
     record Moved() implements SrpCommand {}
 
     /**
-     * A router has mapped a port to the main socket, or does so no longer. Others are told of it once somebody has come in there.
+     * Reports that a router's port mapping to the main socket was created or has ended. The endpoint is announced only
+     * after a datagram has arrived through it.
      *
-     * @param outer where strangers reach it, or null
+     * @param outer the external endpoint of the mapping, or null if it has ended
      */
     record Mapped(@Nullable Endpoint outer) implements SrpCommand {}
 
-    /** Stop: what may leave at once still does; from then on every input is ignored and nothing more is sent. */
+    /** Stops the peer. It sends what can be sent immediately, and then ignores all input and sends nothing more. */
     record Stop() implements SrpCommand {}
 }

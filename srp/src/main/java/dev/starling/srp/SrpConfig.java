@@ -1,17 +1,17 @@
 package dev.starling.srp;
 
 /**
- * Every number of the protocol. Times in nanoseconds, sizes in bytes.
+ * All parameters of the protocol. Times are in nanoseconds and sizes in bytes.
  *
- * @param timers periods and time-outs
- * @param limits caps on everything that grows
- * @param relay how packets spread
- * @param repair how misses are found and mended
+ * @param timers the periods and timeouts
+ * @param limits the bounds on all tables, queues and rates
+ * @param relay the forwarding parameters
+ * @param repair the parameters for detecting and recovering missed packets
  */
 public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair) {
     private static final long MS = 1_000_000L;
 
-    /** As the public reference where it matters to others, better where it does not. */
+    /** The defaults, which match the reference implementation wherever interoperability depends on them. */
     public static final SrpConfig DEFAULT =
             new SrpConfig(Timers.DEFAULT, Limits.DEFAULT, Relay.DEFAULT, Repair.DEFAULT);
 
@@ -32,19 +32,20 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
     }
 
     /**
-     * Periods and time-outs, nanoseconds.
+     * The periods and timeouts, in nanoseconds. The descriptions give the defaults.
      *
-     * @param keepalive one tick, 30 s (§4)
-     * @param heartbeat pings to connected peers; below the keepalive of a reference peer, which prunes after one (§4 Q)
-     * @param probeWait waiting for answers to a reflection, 512 ms (§5)
-     * @param reflectionStage1 1024 ms
-     * @param reflectionStage2 2048 ms
-     * @param reflectionRetry unit of the back-off between attempts, 256 ms (§4)
-     * @param soleReflectorWait how long to look for a second reflector before taking the word of one
-     * @param introFallback until an introduced peer counts as reached through its introducer, 2048 ms
-     * @param poolBusy how long a pool socket belongs to one attempt, 1024 ms
-     * @param queryAge 2048 ms
-     * @param peerExpiry how long a silent peer is kept, in ticks of 4·keepalive (§4 S)
+     * @param keepalive the length of a tick, 30 s (§4)
+     * @param heartbeat the interval between pings to connected peers; it must be shorter than the tick of a reference
+     *     peer, which drops a peer after one silent tick (§4 Q)
+     * @param probeWait the wait for the probe responses of a reflection, 512 ms (§5)
+     * @param reflectionStage1 the timeout of the probing stage, 1024 ms
+     * @param reflectionStage2 the timeout of the reflecting stage, 2048 ms
+     * @param reflectionRetry the unit of the backoff between reflection attempts, 256 ms (§4)
+     * @param soleReflectorWait how long to wait for a second reflector before relying on a single one
+     * @param introFallback the time after which an introduced peer is reached through its introducer, 2048 ms
+     * @param poolBusy how long a pool socket is reserved for one attempt, 1024 ms
+     * @param queryAge the maximum age of an accepted query, 2048 ms
+     * @param peerExpiry how long a silent peer is retained, four ticks (§4 S)
      */
     public record Timers(
             long keepalive,
@@ -71,7 +72,7 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
                 2048 * MS,
                 120_000 * MS);
 
-        /** The same with another tick; heartbeat and expiry follow in proportion. */
+        /** Returns a copy with the given tick length. The heartbeat and the peer expiry scale in proportion. */
         public Timers keepalive(long value) {
             return new Timers(
                     value,
@@ -89,29 +90,30 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
     }
 
     /**
-     * Caps on everything that grows.
+     * The bounds on all tables, queues and rates. Numbers in the descriptions are the defaults.
      *
-     * @param peers known peers, 256 (§4); an indexed peer serves 64 times as many, see {@link #indexed}
-     * @param cacheBytes 16 MB of encoded packets (§8)
-     * @param foreignClusterShare divisor: when the cache is full, one cluster that we have not joined may hold 1/n of it
-     * @param senderShare divisor: when it is full, foreign packets handed over by one address may hold 1/n of it, and one
+     * @param peers the number of known peers, 256 (§4); an indexed peer serves 64 times as many, see {@link #indexed}
+     * @param cacheBytes the size of the cache, 16 MB of encoded packets (§8)
+     * @param foreignClusterShare a divisor n: a cluster that is not joined may hold 1/n of a full cache
+     * @param senderShare a divisor n: the foreign packets from one address may hold 1/n of a full cache, and one
      *     foreign cluster may displace as much of others
-     * @param fragments of one message; 1 MiB sealed takes 1025
-     * @param openCompositions of STREAM messages under way, in all
-     * @param gateEntries remembered packet ids
-     * @param routeEntries remembered queries
-     * @param sendQueue datagrams waiting in all; the oldest of the lowest class goes first
-     * @param sendPerSecond datagrams a second in all
-     * @param sendPerSecondPerPeer datagrams a second to one endpoint
-     * @param receivePerSecond PUBLISH and JOIN a second from one unconnected endpoint; the reference takes 17 (§11)
-     * @param receiveBurst PUBLISH and JOIN at once
-     * @param controlPerSecond other datagrams a second from one endpoint
-     * @param controlBurst other datagrams at once
-     * @param degree connections to seek; introductions are not acted on beyond it
-     * @param degreeMax connections to accept from peers that understand a refusal; equal degrees make equal chances to be
-     *     relayed to
-     * @param pool sockets for traversal, 256 (§6)
-     * @param openers ports that are opened, 1024 (§6)
+     * @param fragments the number of fragments per message; an encrypted message of 1 MiB takes 1025
+     * @param openCompositions the total number of STREAM messages that are being reassembled
+     * @param gateEntries the number of packet ids remembered to detect duplicates
+     * @param routeEntries the number of remembered query routes
+     * @param sendQueue the total number of queued datagrams; the oldest of the lowest class is dropped first
+     * @param sendPerSecond the total number of datagrams sent per second
+     * @param sendPerSecondPerPeer the number of datagrams sent per second to one endpoint
+     * @param receivePerSecond the number of PUBLISH and JOIN packets accepted per second from one unconnected endpoint;
+     *     the reference implementation accepts 17 (§11)
+     * @param receiveBurst the burst size for PUBLISH and JOIN packets
+     * @param controlPerSecond the number of other datagrams accepted per second from one endpoint
+     * @param controlBurst the burst size for other datagrams
+     * @param degree the number of connections to seek; beyond it, introductions are ignored
+     * @param degreeMax the number of connections to accept from peers that understand a refusal; equal degrees give
+     *     peers equal chances of being relayed to
+     * @param pool the number of sockets for NAT traversal, 256 (§6)
+     * @param openers the number of ports opened in a NAT traversal, 1024 (§6)
      */
     public record Limits(
             int peers,
@@ -154,12 +156,12 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
                 256,
                 1024);
 
-        /** How many times the peers of an ordinary peer an indexed one serves, and how many times the datagrams it sends. */
+        /** The factor by which an indexed peer serves more peers. The next constant is the factor for its send rate. */
         private static final int INDEXED_PEERS = 64;
 
         private static final int INDEXED_RATE = 4;
 
-        /** The limits of an indexed peer that is given these: by default it serves 16,384 peers. */
+        /** Returns these limits scaled for an indexed peer, which by default serves 16,384 peers. */
         public Limits indexed() {
             return new Limits(
                     times(peers, INDEXED_PEERS),
@@ -187,7 +189,10 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
             return (int) Math.min(Integer.MAX_VALUE, (long) factor * value);
         }
 
-        /** The same with other numbers of connections to seek and to accept; 0 seeks none. */
+        /**
+         * Returns a copy with the given numbers of connections to seek and to accept. With 0, the peer seeks no
+         * connections.
+         */
         public Limits degree(int wanted, int accepted) {
             return new Limits(
                     peers,
@@ -211,7 +216,7 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
                     openers);
         }
 
-        /** The same with another size of the cache. */
+        /** Returns a copy with the given cache size. */
         public Limits cacheBytes(long value) {
             return new Limits(
                     peers,
@@ -237,14 +242,14 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
     }
 
     /**
-     * How packets spread (§9).
+     * The forwarding parameters (§9).
      *
-     * @param fanout random peers that a packet goes to, 3
-     * @param indexed whether an indexed peer is added when none was drawn
-     * @param sameCluster whether a peer of the packet's cluster is added
-     * @param joinIntroHops introductions are made only for joins that came at most so far
-     * @param joinRelayHops joins are relayed at most so far
-     * @param introsPerJoin peers introduced for one join
+     * @param fanout the number of random peers to which a packet is sent; 3 by default
+     * @param indexed whether to add an indexed peer if none was drawn
+     * @param sameCluster whether to add a peer of the packet's cluster
+     * @param joinIntroHops the maximum hop count of a JOIN for which introductions are made
+     * @param joinRelayHops the number of hops over which a JOIN is relayed
+     * @param introsPerJoin the number of peers introduced per JOIN
      */
     public record Relay(
             int fanout, boolean indexed, boolean sameCluster, int joinIntroHops, int joinRelayHops, int introsPerJoin) {
@@ -254,23 +259,23 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
             return new Relay(value, indexed, sameCluster, joinIntroHops, joinRelayHops, introsPerJoin);
         }
 
-        /** Exactly {@code fanout} random targets, nobody else. */
+        /** Returns a copy that forwards to exactly {@code fanout} random peers and no others. */
         public Relay plain() {
             return new Relay(fanout, false, false, joinIntroHops, joinRelayHops, introsPerJoin);
         }
     }
 
     /**
-     * How misses are found and mended.
+     * The parameters for detecting and recovering missed packets. Times are in nanoseconds.
      *
-     * @param firstContactSync whether caches are compared on first contact, as the reference does
-     * @param antiEntropy whether caches are compared with a random neighbour periodically
-     * @param activePeriod the period while packets have come lately, nanoseconds
-     * @param idlePeriod the period in quiet times, nanoseconds
-     * @param activeFor how long a new packet keeps the short period, nanoseconds
-     * @param gaps whether known gaps (missing predecessors and fragments) are asked for
-     * @param syncWindow least time between two full comparisons with a reference peer, 6 s (§4)
-     * @param rebroadcast whether packets are multicast once more before they expire (§4 S)
+     * @param firstContactSync whether caches are compared on first contact, as in the reference implementation
+     * @param antiEntropy whether caches are periodically compared with a random neighbour
+     * @param activePeriod the comparison period after recent packets
+     * @param idlePeriod the comparison period when the network is idle
+     * @param activeFor how long the short period applies after a new packet
+     * @param gaps whether missing predecessors and fragments are requested
+     * @param syncWindow the minimum interval between two full comparisons with a reference peer; 6 s by default (§4)
+     * @param rebroadcast whether packets are multicast once more when they expire (§4 S)
      */
     public record Repair(
             boolean firstContactSync,
@@ -283,12 +288,12 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
             boolean rebroadcast) {
         static final Repair DEFAULT = new Repair(true, true, 800 * MS, 10_000 * MS, 10_000 * MS, true, 6000 * MS, true);
 
-        /** Nothing but the first multicast. */
+        /** Returns a copy without cache comparisons and gap requests, so that delivery relies on multicast alone. */
         public Repair none() {
             return new Repair(false, false, activePeriod, idlePeriod, activeFor, false, syncWindow, rebroadcast);
         }
 
-        /** Without the periodic comparison and the questions for gaps. */
+        /** Returns a copy with the periodic cache comparison on or off. */
         public Repair antiEntropy(boolean on) {
             return new Repair(firstContactSync, on, activePeriod, idlePeriod, activeFor, gaps, syncWindow, rebroadcast);
         }

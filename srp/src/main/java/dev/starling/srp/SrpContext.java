@@ -26,24 +26,27 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of one SRP peer share: tables, the own identity and reachability, and the way out. The parts are
- * plain objects that {@link SrpMachine} calls; none keeps the environment beyond a call.
+ * The state that the components of one SRP peer share: the tables, the local identity and reachability, and the send
+ * path. The components are plain objects that {@link SrpMachine} calls, and none retains the environment beyond a call.
  */
 final class SrpContext {
-    /** Our mark in fields that the reference ignores: usr4 of PING, PONG and JOIN. */
+    /**
+     * The marker that identifies a Starling peer, in usr4 of PING, PONG and JOIN, which the reference implementation
+     * ignores.
+     */
     private static final Bytes MARK = Bytes.utf8("starling/1");
 
-    /** The mark of an indexed peer. */
+    /** The marker of an indexed Starling peer. */
     static final Bytes MARK_INDEXED = Bytes.utf8("starling/1+");
 
-    /** Hops after which nothing is relayed (§4). */
+    /** The hop count from which a packet is no longer relayed (§4). */
     static final long HOPS_MAX = 16;
 
     private static final int SALT_BYTES = 8;
     private static final int BACKLOG = 64;
     private static final int QUEUE_LOW = 256;
 
-    /** So many datagrams go to each endpoint at once when the peer stops. */
+    /** The number of datagrams that are flushed to each endpoint when the peer stops. */
     static final int LAST_BURST = 256;
 
     final SrpMachine.Setup setup;
@@ -63,7 +66,7 @@ final class SrpContext {
     final ComposedIds composed = new ComposedIds();
     final Groups groups = new Groups();
 
-    /** The own NAT type as on the wire, 0 while unknown. */
+    /** The wire value of the local NAT type, or 0 while it is unknown. */
     int natBits;
 
     @Nullable
@@ -79,14 +82,14 @@ final class SrpContext {
     private long busyNs = Long.MIN_VALUE;
     long startedNs;
 
-    /** When the latest packet was stored, milliseconds since 1970. */
+    /** The time at which the latest packet was stored, in milliseconds since 1970. */
     long storedAtMs;
 
     private @Nullable Env<? super DatagramOutput<SrpEvent>> env;
 
     SrpContext(SrpMachine.Setup setup, SrpConfig config) {
         this.setup = setup;
-        // An indexed peer is there for a whole network, and everything that counts peers follows from its limits.
+        // An indexed peer serves a whole network, so scale the limits from which all per-peer tables are sized.
         this.config = setup.indexed() ? config.limits(config.limits().indexed()) : config;
         selfId = setup.identity().srpId();
         SrpConfig.Limits limits = this.config.limits();
@@ -151,22 +154,22 @@ final class SrpContext {
     private Env<? super DatagramOutput<SrpEvent>> env() {
         Env<? super DatagramOutput<SrpEvent>> current = env;
         if (current == null) {
-            throw new IllegalStateException("outside of handle");
+            throw new IllegalStateException("the environment is available only during handle()");
         }
         return current;
     }
 
-    /** The time of the latest input. */
+    /** Returns the time of the latest input. */
     long now() {
         return nowNs;
     }
 
-    /** A new packet has come or was made. */
+    /** Records that a new packet has arrived or was published. */
     void busy() {
         busyNs = now();
     }
 
-    /** Whether nobody has published for a while. */
+    /** Returns whether no new packet has been seen for two ticks. */
     boolean isCalm() {
         return busyNs == Long.MIN_VALUE || now() - busyNs >= 2 * config.timers().keepalive();
     }
@@ -195,12 +198,12 @@ final class SrpContext {
         }
     }
 
-    /** Sends what has waited and may go now. */
+    /** Sends the queued datagrams that may be sent now. */
     void drain() {
         queue.drain(now(), this::sendNow);
     }
 
-    /** Gives back the memory of what is over. */
+    /** Removes expired state. */
     void expire() {
         budget.expire(now());
         seenPackets.expire(now());
@@ -209,24 +212,30 @@ final class SrpContext {
         failDropped();
     }
 
-    /** Whether more messages of this class wait for a peer than keep its path busy: the rest is better kept in the cache. */
+    /**
+     * Returns whether more datagrams of this class are queued for a peer than its path needs. Further packets should
+     * then stay in the cache.
+     */
     boolean isBacklogged(KnownPeer peer, SendClass as) {
         return queue.waiting(peer.endpoint, as) >= BACKLOG;
     }
 
-    /** Whether much waits for its turn although its path would take it. Openers wait for a rate of their own, and hold up nothing. */
+    /**
+     * Returns whether the total send rate is the bottleneck: many datagrams are queued although their paths could take
+     * them. Port openers do not count, because they have their own rate limit.
+     */
     boolean isSendingAllItMay() {
         return queue.waiting() - queue.waiting(SendClass.OPENER) >= QUEUE_LOW && queue.anyReadyButOpeners();
     }
 
-    /** Nobody answers at this endpoint any more: what waits for it is dropped, and counted. */
+    /** Drops and counts the messages queued for an endpoint that no longer responds. */
     void abandon(Endpoint at) {
         for (int left = queue.abandon(at); left > 0; left--) {
             reject(SrpRejection.UNKNOWN_PEER);
         }
     }
 
-    /** Before the end: what waits gets its only chance, and what is too much for that is counted. */
+    /** Flushes the send queue before shutdown, and counts the messages that exceed the last burst. */
     void flush() {
         for (int left = queue.flush(LAST_BURST, this::sendNow); left > 0; left--) {
             reject(SrpRejection.QUEUE_FULL);
@@ -236,16 +245,19 @@ final class SrpContext {
 
     private void failDropped() {
         for (long token : departures.dropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
-            emit(new SrpEvent.Failed(token, "the message was dropped before all of it had left"));
+            emit(new SrpEvent.Failed(token, "the message was dropped before it was completely sent"));
         }
     }
 
-    /** The message that a packet follows, by the id under which it was delivered here. */
+    /** Returns the local id of the message that a packet follows. */
     Bytes followedBy(SrpPacket packet) {
         return composed.followedBy(packet.previousId(), packet.usr3(), now());
     }
 
-    /** Learns how others name a whole message; one that is a single packet has no other name. */
+    /**
+     * Records the ids by which reference peers know a complete fragmented message. A single-packet message has no other
+     * id.
+     */
     void learnNames(SrpPacket head, Bytes sealed) {
         if (head.index() == 0) {
             composed.learn(head.packetId(), head.previousId(), sealed, now());
@@ -256,7 +268,7 @@ final class SrpContext {
         counters.rejected(reason);
     }
 
-    /** Counts the rejection and leaves the detail, if anybody records. */
+    /** Counts a rejection and, if the span is being recorded, adds the detail to it. */
     void reject(SrpRejection reason, String detail) {
         counters.rejected(reason);
         if (env().span().recording()) {
@@ -264,12 +276,12 @@ final class SrpContext {
         }
     }
 
-    /** The own mark. */
+    /** Returns this peer's Starling marker. */
     Bytes mark() {
         return setup.indexed() ? MARK_INDEXED : MARK;
     }
 
-    /** The own groups for those who understand it; an indexed peer has none. */
+    /** Returns the Bloom filter of the joined groups, which is unset for an indexed peer. */
     Bytes groupMarks() {
         return setup.indexed() ? SrpPacket.UNSET : groups.marks();
     }
@@ -282,37 +294,39 @@ final class SrpContext {
         return setup.indexed() || natBits != 0;
     }
 
-    /** Milliseconds since the start, as {@code uptime} on the wire. */
+    /** Returns the milliseconds since the start, for the {@code uptime} field. */
     long uptimeMs() {
         return (now() - startedNs) / 1_000_000;
     }
 
-    /** Twelve random hexadecimal digits: a ping or reflection id. */
+    /** Returns twelve random hexadecimal digits for a ping id or reflection id. */
     String nonce() {
         return HexFormat.of().toHexDigits(random().nextLong(), 12);
     }
 
     /**
-     * A {@code previousId} that gives a question an id of its own: a reference peer drops an id that it has seen lately,
-     * and the same question has to be asked again at times.
+     * Returns a random {@code previousId} that gives a request a unique id. A reference peer drops an id that it has
+     * seen recently, but the same request must sometimes be repeated.
      */
     Bytes salt() {
         return randomBytes(SALT_BYTES);
     }
 
-    /** Random bytes that nobody can guess. */
+    /** Returns unpredictable random bytes. */
     Bytes randomBytes(int length) {
         byte[] bytes = new byte[length];
         random().nextBytes(bytes);
         return Bytes.wrap(bytes);
     }
 
-    /** Sends to a known peer from the socket that reaches it. */
+    /** Sends a packet to a known peer from the socket that reaches it. */
     boolean send(KnownPeer to, SrpPacket packet, SendClass priority) {
         return send(to, packet.type(), SrpCodec.encode(packet), priority);
     }
 
-    /** Sends a note to a peer that takes them. It needs no id: nobody passes it on or remembers it. */
+    /**
+     * Sends a note if the peer supports notes. A note has no packet id, because it is neither relayed nor remembered.
+     */
     void send(KnownPeer to, Note note, SendClass priority) {
         if (to.takesNotes()) {
             SrpPacket packet = SrpPacket.of(SrpType.SYNC)
@@ -323,7 +337,7 @@ final class SrpContext {
         }
     }
 
-    /** The same for bytes that go to several. */
+    /** Sends an encoded packet to a known peer, so that one encoding can serve several peers. */
     boolean send(KnownPeer to, SrpType type, byte[] data, SendClass priority) {
         to.sentNs = now();
         Endpoint elsewhere = to.elsewhere;
@@ -334,20 +348,24 @@ final class SrpContext {
     }
 
     /**
-     * Whether a peer takes the packet now; counts it if so. Packets of a reference peer's own groups are never held back, but
-     * they count: once it has had a foreign packet from an endpoint, it counts all of that endpoint's.
+     * Returns whether the peer's quota allows the packet now, and charges it if so. Packets of a reference peer's own
+     * groups are never withheld but are charged, because that peer counts all packets of an endpoint once it has
+     * received a foreign one from there.
      */
     boolean withinQuota(KnownPeer to, SrpPacket packet) {
         boolean counted = !to.starling && (packet.type() == SrpType.PUBLISH || packet.type() == SrpType.JOIN);
         return !counted || referenceQuota.take(to.id, now()) || to.isIn(packet.subclusterId());
     }
 
-    /** Sends unless that would amplify towards an address that has not proven itself; returns whether it was queued. */
+    /**
+     * Sends a packet unless it would exceed the amplification limit for an unvalidated address. Returns whether it was
+     * sent or queued.
+     */
     boolean send(Endpoint to, int socket, SrpPacket packet, SendClass priority) {
         return send(to, socket, packet.type(), SrpCodec.encode(packet), priority);
     }
 
-    /** As {@link #send(Endpoint, int, SrpPacket, SendClass)}, for bytes that go to several. */
+    /** Sends an encoded packet like {@link #send(Endpoint, int, SrpPacket, SendClass)}. */
     boolean send(Endpoint to, int socket, SrpType type, byte[] data, SendClass priority) {
         if (!answerable(to)) {
             return false;
@@ -367,7 +385,7 @@ final class SrpContext {
         return false;
     }
 
-    /** Whether an address that a peer names may be sent a first word; counted when not. */
+    /** Returns whether an address that a peer has named may be contacted, and counts a rejection otherwise. */
     boolean dialable(Endpoint to, @Nullable Endpoint by) {
         if (NamedAddresses.dialable(to, by, mainLocal, publicEndpoint)) {
             return true;
@@ -376,7 +394,7 @@ final class SrpContext {
         return false;
     }
 
-    /** Sends a first word to an address that somebody named; the budget for such is small. */
+    /** Sends a first packet to an address that another peer has named, within the small budget for such probes. */
     boolean probe(Endpoint to, int socket, SrpPacket packet) {
         byte[] data = SrpCodec.encode(packet);
         if (!budget.maySend(to, data.length, now()) && !budget.mayProbe(to, data.length, now())) {
@@ -391,7 +409,7 @@ final class SrpContext {
         return queued(queue.send(to, socket, data, priority, now(), this::sendNow));
     }
 
-    /** Queues one datagram of a traversal; paced, and within what the budget grants for it. */
+    /** Queues one datagram of a NAT traversal, which is paced and limited by the traversal's budget. */
     boolean burst(Endpoint to, int socket, byte[] data) {
         if (!budget.mayBurst(to, data.length, now())) {
             reject(SrpRejection.AMPLIFICATION, "traversal");
@@ -400,7 +418,9 @@ final class SrpContext {
         return queued(queue.enqueue(to, socket, data, SendClass.OPENER));
     }
 
-    /** Whether the datagram itself was taken; an older one may have gone for it. */
+    /**
+     * Counts any loss, and returns whether the new datagram was accepted. An older one may have been dropped for it.
+     */
     private boolean queued(SendQueue.@Nullable Loss loss) {
         if (loss == null) {
             return true;
@@ -409,7 +429,7 @@ final class SrpContext {
         return !loss.newcomer();
     }
 
-    /** A packet without links of a type that carries JSON, its id computed. */
+    /** Returns a builder for an unlinked control packet with a JSON body and its computed id. */
     SrpPacket.Builder control(SrpType type, SrpBody body) {
         Bytes message = SrpBodies.write(body);
         return SrpPacket.of(type)

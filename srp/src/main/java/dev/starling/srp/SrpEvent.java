@@ -5,43 +5,44 @@ import dev.starling.core.Endpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link SrpMachine} tells the application and the world. */
+/** An event that an {@link SrpMachine} reports to the application and its driver. */
 public sealed interface SrpEvent {
     /**
-     * The own NAT type and public endpoint are known; joins and publications go out from now on. Comes again when they
-     * change.
+     * The local NAT type and public endpoint are known, so JOINs and publications are now sent. The event is repeated
+     * when either changes.
      */
     record Ready(NatType natType, Endpoint publicEndpoint) implements SrpEvent {}
 
-    /** How a peer is reached. */
+    /** The path on which a peer is reached. */
     enum Path {
-        /** An answer came from its own address. */
+        /** The peer has responded from its own address. */
         DIRECT,
-        /** Through the peer that introduced it. */
+        /** The peer is reached through the peer that introduced it. */
         PROXIED
     }
 
-    /** First contact with a peer, or its path changed. */
+    /** A peer has connected, or its path has changed. */
     record Connected(
             Bytes peerId, Endpoint endpoint, @Nullable NatType natType, Path path) implements SrpEvent {}
 
-    /** A peer was not heard for too long, or was removed for another. */
+    /** A peer has timed out or was evicted for another. */
     record Disconnected(Bytes peerId) implements SrpEvent {}
 
-    /** A peer announced itself in a group that we have joined. */
+    /** A peer has announced itself in a joined group. */
     record Joined(Bytes clusterId, Bytes subclusterId, Bytes peerId) implements SrpEvent {}
 
     /**
-     * A message of a group that we have joined, opened.
+     * A decrypted message of a joined group.
      *
-     * @param packetId of the packet, or of the head of the fragments
-     * @param previousId the message it follows, {@link SrpPacket#UNSET} if none
-     * @param nextId as sent, {@link SrpPacket#UNSET} if none
-     * @param eventHash SHA-256 of the event's name, {@link SrpPacket#UNSET} for a bare packet
-     * @param signer the Ed25519 key that the sender claims, {@link SrpPacket#UNSET} if none
-     * @param verified whether its signature holds. The reference leaves the first 64 bytes of a message unsigned, so
-     *     this authenticates the rest only. In a strict group it is always true, and covers everything
-     * @param hops how far the packet that completed the message had come
+     * @param packetId the id of its only packet or of its head
+     * @param previousId the id of the message that it follows, or {@link SrpPacket#UNSET}
+     * @param nextId the field as it was sent, or {@link SrpPacket#UNSET}
+     * @param eventHash the SHA-256 of the event name, or {@link SrpPacket#UNSET} for a bare packet
+     * @param signer the Ed25519 key that the sender claims, or {@link SrpPacket#UNSET}
+     * @param verified whether the signature is valid. The reference implementation leaves the first 64 bytes of a
+     *     message unsigned, so this authenticates only the rest. In a strict group it is always true and covers the
+     *     whole message
+     * @param hops the hop count of the packet that completed the message
      */
     record Delivered(
             Bytes clusterId,
@@ -57,7 +58,7 @@ public sealed interface SrpEvent {
             Bytes message)
             implements SrpEvent {}
 
-    /** A message sent to us alone. The source is claimed, not proven, unless {@code verified}. */
+    /** A message addressed to this peer alone. Its source is only claimed unless {@code verified} is true. */
     record Streamed(
             Bytes clusterId,
             Bytes subclusterId,
@@ -69,31 +70,31 @@ public sealed interface SrpEvent {
             Bytes message)
             implements SrpEvent {}
 
-    /** Somebody asks the application; answer with {@link SrpCommand.Answer}. */
+    /** A query for the application has arrived. Respond with {@link SrpCommand.Answer}. */
     record Asked(Bytes queryId, Bytes clusterId, Bytes subclusterId, Bytes json) implements SrpEvent {}
 
-    /** An answer to an own {@link SrpCommand.Query}. */
+    /** A response to a local {@link SrpCommand.Query}. */
     record Answered(long token, Endpoint from, Bytes message) implements SrpEvent {}
 
-    /** The message is sealed and cached; its packets, the head first. */
+    /** The message is encrypted and cached. The event lists its packet ids, head first. */
     record Published(long token, List<Bytes> packetIds) implements SrpEvent {}
 
-    /** So many other peers have shown that they hold the whole message. */
+    /** The given number of other peers have proven that they hold the whole message. */
     record Holders(long token, int count) implements SrpEvent {}
 
-    /** A command cannot be done. */
+    /** A command has failed. */
     record Failed(long token, String reason) implements SrpEvent {}
 
     /**
-     * A packet entered the cache, for whoever stores state or follows its way.
+     * A packet was added to the cache. The event serves persistence and tracing.
      *
-     * @param from where it came from, null for an own packet; {@link SrpMachine#idAt} says who that is
+     * @param from the endpoint that sent it, or null for a local packet; {@link SrpMachine#idAt} returns the peer there
      */
     record Stored(SrpPacket packet, @Nullable Endpoint from) implements SrpEvent {}
 
-    /** Packets left the cache. */
+    /** Packets were removed from the cache. */
     record Removed(List<Bytes> packetIds) implements SrpEvent {}
 
-    /** The last packet of an {@link SrpCommand.AwaitedStream} has left. */
+    /** The last packet of an {@link SrpCommand.AwaitedStream} has been sent. */
     record Sent(long token) implements SrpEvent {}
 }

@@ -9,18 +9,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams as lines of JSON for people and programs, and back. A line has the frame's fields in their order, byte
- * strings in hexadecimal just as they are on the wire ({@code "00"} is a field that was not set, {@code ""} an empty
- * one), the JSON body where the type has one, and the verdict on the packet id. Such a line holds everything: {@link
- * #encode} makes the same datagram of it.
+ * Converts datagrams to JSON lines and back. A line has the frame's fields in wire order, the JSON body if the type has
+ * one, and the result of verifying the packet id. Byte strings are in hexadecimal exactly as on the wire ({@code "00"}
+ * is an unset field and {@code ""} an empty one). The conversion is lossless: {@link #encode} reproduces the datagram.
  */
 public final class SrpInspector {
     private SrpInspector() {}
 
-    /** A byte string of the frame by its name in the line. */
+    /** A byte string field of the frame and its name in the JSON line. */
     record Field(String name, Function<SrpPacket, Bytes> of) {}
 
-    /** In their order on the wire; the message has a place of its own. */
+    /** The byte string fields in wire order, except the message, which is written separately. */
     private static final List<Field> FIELDS = List.of(
             new Field("clusterId", SrpPacket::clusterId),
             new Field("subclusterId", SrpPacket::subclusterId),
@@ -34,12 +33,14 @@ public final class SrpInspector {
             new Field("sig", SrpPacket::sig));
 
     /**
-     * One JSON object on one line: {@code type}, {@code typeName}, {@code version}, {@code clock}, {@code hops}, {@code
-     * index}, {@code ttl}, {@code clusterId}, {@code subclusterId}, {@code previousId}, {@code packetId}, {@code
-     * nextId}, {@code usr1}…{@code usr4}, {@code sig}, {@code message} (the parsed body; null where it is binary),
-     * {@code messageHex}, {@code packetIdValid} (null where that depends on other datagrams). Or, for what is no packet
-     * or has a body that breaks the rules of its type, {@code error} (the code of an {@link SrpRejection}) and {@code
-     * reason}. Any version is shown; bytes after the packet are ignored. Never throws.
+     * Describes a datagram as one JSON object on one line. The fields are {@code type}, {@code typeName},
+     * {@code version}, {@code clock}, {@code hops}, {@code index}, {@code ttl}, {@code clusterId},
+     * {@code subclusterId}, {@code previousId}, {@code packetId}, {@code nextId}, {@code usr1}…{@code usr4},
+     * {@code sig}, {@code message} (the parsed body, or null if it is binary), {@code messageHex} and
+     * {@code packetIdValid} (null if that depends on other datagrams).
+     *
+     * <p>For an invalid packet or body, the object has only {@code error} (the code of an {@link SrpRejection}) and
+     * {@code reason}. Any version is accepted, and trailing bytes are ignored. This method never throws.
      */
     public static String describe(byte[] datagram) {
         return switch (SrpCodec.decode(datagram)) {
@@ -52,11 +53,12 @@ public final class SrpInspector {
     }
 
     /**
-     * The datagram that a line of {@link #describe} stands for, byte for byte. Fields that are left out have the wire's
-     * defaults; without {@code messageHex} the body is {@code message} as compact JSON, its keys in their order. {@code
-     * packetIdValid} is ignored.
+     * Returns the exact datagram for a line from {@link #describe}. Omitted fields take the wire defaults. Without
+     * {@code messageHex}, the body is {@code message} as compact JSON with its keys in their original order.
+     * {@code packetIdValid} is ignored.
      *
-     * @throws IllegalArgumentException when the line is no such object; says which field is wrong and what it may be
+     * @throws IllegalArgumentException if the line is not such an object; the message names the wrong field and its
+     *     valid values
      */
     public static byte[] encode(String jsonLine) {
         return SrpCodec.encodeVerbatim(InspectedLine.read(jsonLine).packet());
@@ -95,7 +97,7 @@ public final class SrpInspector {
         return out.append('}').toString();
     }
 
-    /** §1, "JSON or binary". */
+    /** Returns whether the packet's body may be JSON rather than binary (§1). */
     private static boolean hasJson(SrpPacket p) {
         return switch (p.type()) {
             case PING, PONG, INTRO, JOIN, QUERY -> true;
@@ -103,7 +105,10 @@ public final class SrpInspector {
         };
     }
 
-    /** What is wrong with a body; null for nothing. A QUERY that is no JSON stays binary, as in the reference (§1). */
+    /**
+     * Returns a description of what is wrong with the body, or null if it is valid. A QUERY that is not JSON is treated
+     * as binary, as in the reference implementation (§1).
+     */
     private static @Nullable String bodyProblem(SrpPacket p) {
         boolean checked = switch (p.type()) {
             case PING, PONG, INTRO, JOIN -> true;

@@ -29,11 +29,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer of the Stream Relay Protocol. Socket {@link #MAIN} carries everything, {@link #PROBE} serves to find out
- * firewalls, the sockets from 2 on are a pool for peers behind a hard NAT.
+ * The state machine of one peer of the Stream Relay Protocol. Socket {@link #MAIN} carries all ordinary traffic, socket
+ * {@link #PROBE} detects firewalls, and the sockets from 2 on form a pool for traversal from behind a hard NAT.
  *
- * <p>Order: {@link DatagramInput.SocketOpened} for both first sockets, {@link SrpCommand.Restore} if there is a state,
- * {@link SrpCommand.AddBootstrap}; from then on anything at any time.
+ * <p>The first inputs must be {@link DatagramInput.SocketOpened} for the main and probe sockets, then
+ * {@link SrpCommand.Restore} if there is a saved state, then {@link SrpCommand.AddBootstrap}. After that, inputs may
+ * come in any order.
  */
 public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
     /** The main socket's number. */
@@ -43,14 +44,14 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     public static final int PROBE = 1;
 
     /**
-     * What does not change in a peer's life.
+     * The settings that are fixed for a peer's run.
      *
-     * @param clusterId the application's cluster id in the peer's own pings, {@link SrpPacket#UNSET} for none
-     * @param indexed whether this is a publicly reachable peer without a cluster
+     * @param clusterId the cluster id that the peer sends in its pings, or {@link SrpPacket#UNSET}
+     * @param indexed whether this is an indexed peer, which is publicly reachable and has no cluster
      */
     public record Setup(Identity identity, Bytes clusterId, boolean indexed) {}
 
-    /** A connected peer, as a status shows it. */
+    /** The status of a connected peer. */
     public record Link(Bytes peerId, Endpoint endpoint, int natBits, SrpEvent.Path path, boolean indexed) {}
 
     private final SrpContext context;
@@ -72,17 +73,21 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Gaps gaps;
     private final Streams streams;
 
-    /** A heartbeat to all is cheap, and a chat pauses often. */
+    /**
+     * Detects a sudden silence. It may trigger often, because chats pause frequently and a heartbeat to all peers is
+     * cheap.
+     */
     private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
 
     private boolean stopped;
     private long lastHeardNs;
 
-    /** A peer that has done nothing yet. */
+    /** Creates a peer in its initial state. */
     public SrpMachine(Setup setup, SrpConfig config) {
         context = new SrpContext(setup, config);
         SrpConfig.Relay relay = config.relay();
-        // Exactly random targets, or no repair behind them, is what experiments with forwarding alone ask for.
+        // Experiments with pure random forwarding configure plain relaying or no anti-entropy, and need feeders
+        // disabled.
         boolean chooses = relay.sameCluster() && config.repair().antiEntropy();
         feeds = new Feeds(context.peers, new FeedEvents(), chooses ? relay.fanout() : 0, setup.indexed());
         contacts = new Contacts(context, feeds, new LinkEvents());
@@ -106,7 +111,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         streams = new Streams(context);
     }
 
-    /** What follows from the coming and going of peers. */
+    /** Distributes connection events to the components. */
     private final class LinkEvents implements Contacts.Listener {
         @Override
         public void connected(KnownPeer peer) {
@@ -351,7 +356,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     private void onPublish(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
         boolean marked = packet.usr4().equals(Handovers.MARK);
-        // Reference peers do not mark what they hand over: there the time tells.
+        // Reference peers do not mark pushed packets, so they are recognized by their arrival soon after a summary.
         boolean live = !marked && (sender == null || sender.starling || !comparisons.awaits(sender));
         if (marked && sender != null) {
             comparisons.received(sender);
@@ -369,7 +374,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
     }
 
-    /** What follows from packets that come. */
+    /** Distributes the events about incoming packets to the components. */
     private final class IntakeEvents implements PublishHandler.Listener {
         @Override
         public void accepted(SrpPacket packet, Origin origin) {
@@ -377,7 +382,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             if (origin.live()) {
                 feeds.fresh(packet.packetId(), sender);
             }
-            // A publisher sends to some who have not asked; whoever else does has found that we lack it.
+            // Only a publisher sends to peers that did not ask; any other such sender has found the packet missing
+            // here.
             if (sender != null && (!origin.live() || packet.hops() > 1)) {
                 feeds.helped(sender);
             }
@@ -401,7 +407,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
     }
 
-    /** What feeds know and do here. */
+    /** Connects the feeder selection to this peer. */
     private final class FeedEvents implements Feeds.Surroundings {
         @Override
         public long now() {
@@ -415,7 +421,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
         @Override
         public boolean alive(KnownPeer peer) {
-            // A peer that does not know its own reachability drops notes, and so do we.
+            // A peer drops notes until it knows its own reachability, and that includes this peer.
             return context.ready() && contacts.alive(peer);
         }
 
@@ -441,7 +447,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     private void tick() {
         if (context.now() - lastHeardNs > context.config.timers().keepalive() && reflection.idle()) {
-            // No peer was heard for a tick: the network may have changed under us.
+            // Nothing has arrived for a whole tick, so the network may have changed.
             lastHeardNs = context.now();
             bootstraps.again();
             reflection.start();
@@ -484,12 +490,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return Math.min(next, Math.min(handovers.deadlineNs(), gaps.deadlineNs()));
     }
 
-    /** Counters by name, sorted: datagrams and bytes by type, rejections by reason. */
+    /** Returns the counters sorted by name: datagrams by type, bytes, and rejections by reason. */
     public SortedMap<String, Long> counters() {
         return context.counters.snapshot();
     }
 
-    /** Connected peers, sorted by id. */
+    /** Returns the connected peers, sorted by id. */
     public List<Link> links() {
         List<Link> found = new ArrayList<>();
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
@@ -499,18 +505,18 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return found;
     }
 
-    /** How many they are. */
+    /** Returns the number of connected peers. */
     public int linkCount() {
         return context.peers.connected();
     }
 
-    /** The connected peer with this id, if there is one. */
+    /** Returns the connected peer with this id, if there is one. */
     public Optional<Link> link(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
         return peer != null && peer.connected() ? Optional.of(linkOf(peer)) : Optional.empty();
     }
 
-    /** The id of the peer that is known at this endpoint, connected or not. */
+    /** Returns the id of the known peer at this endpoint, whether or not it is connected. */
     public Optional<Bytes> idAt(Endpoint endpoint) {
         KnownPeer peer = context.peers.at(endpoint);
         return peer == null ? Optional.empty() : Optional.of(peer.id);
@@ -521,20 +527,25 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return new Link(peer.id, peer.endpoint, peer.natBits, path, peer.indexed);
     }
 
-    /** Ids of connected peers that are in any group of this secret, whatever its cluster, sorted. */
+    /**
+     * Returns the sorted ids of the connected peers in any group with this subcluster id, regardless of the cluster.
+     */
     public List<Bytes> members(Bytes subclusterId) {
         return context.peers.ids(peer -> peer.isIn(subclusterId));
     }
 
-    /** Ids of connected peers that are in a group, sorted; a peer that has left is gone with its next heartbeat. */
+    /**
+     * Returns the sorted ids of the connected peers in a group. A peer that has left is removed with its next
+     * heartbeat.
+     */
     public List<Bytes> members(Bytes clusterId, Bytes subclusterId) {
         GroupId group = new GroupId(clusterId, subclusterId);
         return context.peers.ids(peer -> peer.isIn(group));
     }
 
     /**
-     * A packet that has just been stored, as a state folder keeps it for {@link SrpCommand.Restore}: its ttl says when it
-     * ends, not how long it has, so that the time between two lives counts.
+     * Converts a packet that was just stored to its persistent form for {@link SrpCommand.Restore}. Its ttl becomes an
+     * absolute expiry time, so that the time between two runs counts against its lifetime.
      */
     public SrpPacket forStore(SrpPacket stored) {
         return stored.with()
@@ -542,43 +553,46 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                 .build();
     }
 
-    /** A message of a joined group that is whole in the cache, opened once more; whether it was delivered before or not. */
+    /** Decrypts a completely cached message of a joined group, whether or not it was delivered before. */
     public Optional<SrpEvent.Delivered> read(Bytes packetId) {
         return Optional.ofNullable(publishHandler.read(packetId));
     }
 
-    /** The messages that will not be delivered from now on, though they are here: they have been, are our own, or are of an earlier life. */
+    /**
+     * Returns the ids of the messages that are present but will not be delivered from now on, because they were already
+     * delivered, were published by this peer, or come from an earlier run.
+     */
     public List<Bytes> past() {
         return publishHandler.past();
     }
 
-    /** These restored packets are delivered when their groups are joined: nobody has read them. */
+    /** Marks restored packets as unread, so that they are delivered when their groups are joined. */
     public void unread(Set<Bytes> packetIds) {
         publishHandler.unread(packetIds);
     }
 
-    /** Whether a connected peer has shown that its id is the hash of its key. */
+    /** Returns whether a connected peer has proven that its id is the hash of its key. */
     public boolean isProven(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
         return peer != null && peer.proof != Proof.NONE;
     }
 
-    /** What a later life needs, without the packets. */
+    /** Returns the state to persist for the next run, without the packets. */
     public SrpState state() {
         return new SrpState(bootstraps.known(), List.of(), joinHandler.clock());
     }
 
-    /** The own NAT type's bits and public endpoint are known. */
+    /** Returns whether the local NAT type and public endpoint are known. */
     public boolean ready() {
         return context.ready();
     }
 
-    /** Packets in the cache. */
+    /** Returns the number of cached packets. */
     public int cachePackets() {
         return context.cache.packets();
     }
 
-    /** Their encoded size. */
+    /** Returns the encoded size of the cached packets in bytes. */
     public long cacheBytes() {
         return context.cache.bytes();
     }

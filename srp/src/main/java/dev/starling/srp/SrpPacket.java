@@ -5,17 +5,17 @@ import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.cache.Lifetime;
 
 /**
- * One datagram of SRP version 6, field for field (docs/protocol/srp.md §1). Immutable. A field that the sender left
- * unset is {@link #UNSET}, one zero byte, because that is what stands on the wire and what packet ids are computed
- * over; {@link #isSet} also takes empty and all-zero values for unset.
+ * An immutable SRP version 6 datagram, field for field (docs/protocol/srp.md §1). A field that the sender did not set
+ * is {@link #UNSET}, a single zero byte, because that is what the wire carries and what packet ids are computed over.
+ * {@link #isSet} also treats empty and all-zero values as unset.
  *
  * @param type the packet type
- * @param version 6; the codec takes any, the machine drops others
- * @param clock unsigned 32 bits
- * @param hops unsigned 32 bits; 0 when made, 1 after the first multicast
- * @param index −1 for a whole message, 0 for the head of fragments, then 1…n
- * @param ttlMs unsigned 32 bits, milliseconds
- * @param clusterId at most 32 bytes, as the next eight
+ * @param version the protocol version, 6; the codec accepts any value, but the machine drops others
+ * @param clock an unsigned 32-bit logical clock
+ * @param hops an unsigned 32-bit hop count; 0 on creation and 1 after the first multicast
+ * @param index −1 for an unfragmented message, 0 for a head, and 1…n for fragments
+ * @param ttlMs the lifetime in milliseconds, unsigned 32 bits
+ * @param clusterId at most 32 bytes, like the next eight fields
  * @param message at most 1024 bytes
  * @param sig at most 64 bytes
  */
@@ -37,7 +37,7 @@ public record SrpPacket(
         Bytes usr4,
         Bytes message,
         Bytes sig) {
-    /** The version that this implementation speaks. */
+    /** The protocol version of this implementation. */
     public static final int VERSION = 6;
 
     /** The largest body, in bytes. */
@@ -46,28 +46,28 @@ public record SrpPacket(
     /** The largest datagram, in bytes: 45 + 288 + 1024 + 64. */
     public static final int DATAGRAM_MAX = 1421;
 
-    /** Six hours, the ttl of a packet that names none. */
+    /** The default ttl of a packet, six hours. */
     public static final long TTL_DEFAULT_MS = Lifetime.DEFAULT_MS;
 
     /** The value of a field that was not set: one zero byte. */
     public static final Bytes UNSET = Bytes.of((byte) 0);
 
-    /** Whether a field holds a value: not empty and not all zero. */
+    /** Returns whether a field is neither empty nor all zero. */
     public static boolean isSet(Bytes field) {
         return !field.isZero();
     }
 
-    /** A packet of this type with every field at its default. */
+    /** Returns a builder for a packet of this type, with every field at its default. */
     public static Builder of(SrpType type) {
         return new Builder(type);
     }
 
-    /** A builder that starts from this packet. */
+    /** Returns a builder that is initialized from this packet. */
     public Builder with() {
         return new Builder(this);
     }
 
-    /** Collects the fields of a packet; every field has its wire default. */
+    /** A builder for packets, in which every field starts at its wire default. */
     public static final class Builder {
         private SrpType type;
         private int version = VERSION;

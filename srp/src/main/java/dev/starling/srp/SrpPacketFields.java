@@ -3,7 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.srp.cache.PacketFields;
 
-/** What the cache reads of an {@link SrpPacket}. */
+/** Gives the cache access to the fields of an {@link SrpPacket}. */
 final class SrpPacketFields implements PacketFields<SrpPacket> {
     static final SrpPacketFields INSTANCE = new SrpPacketFields();
 

@@ -2,64 +2,64 @@ package dev.starling.srp;
 
 import java.util.Locale;
 
-/** Why something that came in, or should have gone out, was dropped. Every reason has a counter and a test. */
+/** The reason why an incoming or outgoing packet was dropped. Every reason has a counter and a test. */
 public enum SrpRejection {
-    /** Not a packet of this protocol. */
+    /** The datagram does not start with SRP's magic bytes. */
     BAD_MAGIC,
-    /** The one-byte datagram that opens a port; nothing is wrong. */
+    /** The datagram is the single byte that opens a NAT port. This is not an error. */
     PORT_OPENER,
-    /** A type byte outside 1…8. */
+    /** The type byte is outside 1…8. */
     BAD_TYPE,
     /** The datagram ends inside a field. */
     TRUNCATED,
-    /** A length above the field's maximum. */
+    /** A field is longer than its maximum. */
     FIELD_TOO_LONG,
     /** The JSON body or binary summary is malformed, incomplete, or has unknown keys. */
     BAD_BODY,
-    /** Another version than 6. */
+    /** The version is not 6. */
     BAD_VERSION,
-    /** From this very peer. */
+    /** The packet comes from this peer itself. */
     SELF,
-    /** Seen already. */
+    /** The packet has been seen before. */
     DUPLICATE,
-    /** The sender exceeds its rate. */
+    /** The sender exceeds its rate limit. */
     RATE,
-    /** The packet id does not belong to the content. */
+    /** The packet id does not match the content. */
     BAD_ID,
-    /** A fragment whose predecessor is missing, and the pen for such is full. */
+    /** A fragment's predecessor is missing, and the buffer for such fragments is full. */
     PEN_FULL,
-    /** The own NAT type is not known yet, or the sender of a join does not know its own. */
+    /** The local NAT type is not known yet, or the sender of a JOIN does not know its own. */
     NOT_READY,
-    /** From or about a peer that is not known. */
+    /** The packet comes from or refers to an unknown peer. */
     UNKNOWN_PEER,
-    /** An introduction or a challenge that nobody asked for. */
+    /** The packet is an unsolicited introduction or response. */
     UNSOLICITED,
-    /** Too old by its own time stamp. */
+    /** The packet's timestamp is too old. */
     STALE,
-    /** Relayed too often. */
+    /** The packet has reached the hop limit. */
     HOPS,
-    /** For a group that was not joined. */
+    /** The packet is for a group that is not joined. */
     NOT_JOINED,
-    /** The body does not open with the group's key. */
+    /** The body cannot be decrypted with the group's key. */
     UNSEALABLE,
-    /** Fragments that do not fit together, or too many compositions under way. */
+    /** The fragments are inconsistent, or too many messages are being reassembled. */
     BAD_COMPOSITION,
-    /** The cache's quota of that cluster or sender is used up. */
+    /** The cache quota of the cluster or sender is exhausted. */
     CACHE_QUOTA,
-    /** Enough connections, or the table of peers is full. */
+    /** There are enough connections, or the peer table is full. */
     ENOUGH_PEERS,
-    /** A port or address that is never sent to because a peer said so. */
+    /** A peer has named a port or address that must not be contacted. */
     BAD_ADDRESS,
-    /** Sending would amplify towards an address that has not proven itself. */
+    /** Sending would exceed the amplification limit for an unvalidated address. */
     AMPLIFICATION,
     /** The send queue is full. */
     QUEUE_FULL,
-    /** A peer of the reference takes no more packets this minute. */
+    /** A reference peer accepts no more packets in this minute. */
     PEER_QUOTA,
-    /** A table of things to remember is full. */
+    /** An internal table is full. */
     TABLE_FULL;
 
-    /** The name in counters and in JSON: lower case with dashes. */
+    /** Returns the name used in counters and JSON, in lower case with dashes. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -5,14 +5,15 @@ import dev.starling.core.Endpoint;
 import java.util.List;
 
 /**
- * What a peer takes along from one life to the next (docs/protocol/srp.md §14).
+ * The state that a peer persists from one run to the next (docs/protocol/srp.md §14).
  *
- * @param peers peers known before; those with a NAT type are asked at once, the others when more are needed
- * @param packets cached packets; verified again when restored
- * @param clock the counter of joins
+ * @param peers the previously known peers; those with a NAT type are contacted immediately, and the others when more
+ *     peers are needed
+ * @param packets the cached packets, which are verified again when they are restored
+ * @param clock the JOIN counter
  */
 public record SrpState(List<KnownPeer> peers, List<SrpPacket> packets, long clock) {
-    /** Nothing. */
+    /** The state of a new peer. */
     public static final SrpState EMPTY = new SrpState(List.of(), List.of(), 0);
 
     public SrpState {
@@ -21,10 +22,10 @@ public record SrpState(List<KnownPeer> peers, List<SrpPacket> packets, long cloc
     }
 
     /**
-     * A peer known before.
+     * A previously known peer.
      *
-     * @param natBits its NAT type as on the wire, 0 if unknown
-     * @param indexed whether it is a publicly reachable one without a cluster
+     * @param natBits the wire value of its NAT type, or 0 if it is unknown
+     * @param indexed whether it is an indexed peer, which is publicly reachable and has no cluster
      */
     public record KnownPeer(Bytes peerId, Endpoint endpoint, int natBits, boolean indexed) {}
 }

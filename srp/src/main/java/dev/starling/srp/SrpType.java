@@ -15,12 +15,12 @@ public enum SrpType {
 
     private static final SrpType[] ALL = values();
 
-    /** The type byte, 1…8. */
+    /** Returns the type byte, 1…8. */
     public int code() {
         return ordinal() + 1;
     }
 
-    /** The type with this byte, or null when there is none. */
+    /** Returns the type with this type byte, or null if the byte is invalid. */
     public static @Nullable SrpType of(int code) {
         return code >= 1 && code <= ALL.length ? ALL[code - 1] : null;
     }

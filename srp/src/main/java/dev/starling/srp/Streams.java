@@ -11,10 +11,16 @@ import dev.starling.srp.sending.SendClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** STREAM (§10): messages to one peer, sealed for the group, direct or through the peer that introduced it. */
+/**
+ * Handles STREAM packets (§10): messages to one peer that are encrypted for the group and sent directly or through the
+ * peer's introducer.
+ */
 final class Streams {
     private static final int SEAL_BYTES = 160;
-    /** Members of one group to which an application streams the same message. */
+    /**
+     * The maximum number of nested encryptions. A reference application adds one for each member to which it streams
+     * the same message.
+     */
     private static final int SEALS_MAX = 16;
 
     private final SrpContext context;
@@ -27,7 +33,11 @@ final class Streams {
                 context.config.limits().fragments());
     }
 
-    /** @param awaited whether to tell when it has left */
+    /**
+     * Sends a message to one peer.
+     *
+     * @param awaited whether to emit an event once the message has been sent
+     */
     void send(SrpCommand.Stream command, boolean awaited) {
         KnownPeer to = context.peers.get(command.to());
         KnownPeer hop = to == null ? null : nextHop(to);
@@ -53,14 +63,14 @@ final class Streams {
         Bytes meta = Fragments.distinctMeta(sealed);
         List<SrpPacket> packets = Fragments.cut(template.build(), sealed, context.epochMs(), meta);
         int waiting = context.queue.waiting(hop.endpoint, SendClass.STREAM);
-        // Room would be made by dropping parts of the earlier messages, and none of them would be whole.
+        // Queuing it would drop fragments of earlier messages, and then none of them would be complete.
         boolean behindOthers = waiting > 0 || (packets.size() > 1 && context.queue.waiting(SendClass.STREAM) > 0);
         if (behindOthers && context.queue.room(hop.endpoint, SendClass.STREAM) < packets.size()) {
             context.reject(SrpRejection.QUEUE_FULL, "stream");
             context.emit(new SrpEvent.Failed(
                     command.token(),
                     context.queue.waiting(SendClass.STREAM)
-                            + " packets of earlier messages wait; send again when they have left"));
+                            + " packets of earlier messages are queued; send again when they have been sent"));
             return;
         }
         for (SrpPacket packet : packets.subList(0, packets.size() - 1)) {
@@ -73,7 +83,7 @@ final class Streams {
         context.send(hop, SrpType.STREAM, last, SendClass.STREAM);
     }
 
-    /** The peer itself where it is direct, else its proxy; a proxy's own proxy is not followed. */
+    /** Returns the peer itself if it is directly connected, otherwise its directly connected proxy, otherwise null. */
     private @Nullable KnownPeer nextHop(KnownPeer to) {
         if (to.direct()) {
             return to;
@@ -89,7 +99,7 @@ final class Streams {
             context.reject(SrpRejection.UNKNOWN_PEER, "stream");
             return;
         }
-        // Remembered by id and destination: a proxy sees what it forwards once.
+        // Detect duplicates by id and destination, so that a proxy forwards each packet once.
         Bytes seen = Bytes.concat(packet.packetId(), packet.usr3());
         if (packet.index() <= 0 && PacketIds.verify(packet, null) == PacketIds.Verdict.INVALID) {
             context.reject(SrpRejection.BAD_ID, "stream");
@@ -155,7 +165,10 @@ final class Streams {
                 message));
     }
 
-    /** In a strict group the source is the author, and the author has named us. */
+    /**
+     * Delivers a message of a strict group, in which the source must be the author and the author must have addressed
+     * this peer.
+     */
     private void arriveStrictly(Groups.Strict strict, SrpPacket head, Bytes sealed, KnownPeer source) {
         StrictSeal.Signed signed = strict.seal().open(sealed);
         if (signed == null
@@ -178,8 +191,8 @@ final class Streams {
     }
 
     /**
-     * Opens a message as often as it was sealed: a reference application that streams to a whole group seals the message
-     * once more for each further peer.
+     * Decrypts a message as many times as it was encrypted. A reference application that streams to a whole group
+     * encrypts the message once more for each further peer.
      */
     private static byte @Nullable [] open(GroupCipher cipher, byte[] sealed, int sealsMax) {
         byte[] plain = cipher.open(sealed);

@@ -16,9 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attempts to reach introduced peers (§6): what {@link Attempt} says, with SRP's packets, the introducer as the relay, and an end as
- * soon as a direct path is proven. Bursts start at once and go as fast as the send queue's budget for openers allows;
- * an attempt outlives the fall-back, for the direct path may still come.
+ * Connects to introduced peers (§6). It executes the steps of an {@link Attempt} with SRP's packets, uses the
+ * introducer as the relay, and stops as soon as a direct path is validated. Bursts start immediately and are paced by
+ * the send queue's budget for port openers. An attempt continues after the fallback to the relay, because the direct
+ * path may still succeed.
  */
 final class Traversal {
     private static final int ATTEMPTS_MAX = 64;
@@ -26,10 +27,10 @@ final class Traversal {
     private static final byte[] OPENER = {1};
 
     /**
-     * A peer that is being tried.
+     * A peer with a connection attempt in progress.
      *
-     * @param to where the introducer has seen it
-     * @param group the group for whose sake it is wanted, if there is one
+     * @param to the endpoint that the introducer named
+     * @param group the group for which the peer is wanted, or null
      */
     private record Introduced(
             Bytes peerId,
@@ -43,7 +44,7 @@ final class Traversal {
     private final Contacts contacts;
     private final SocketPool<SrpEvent> pool;
     private final Map<Bytes, Introduced> attempts = new LinkedHashMap<>(4);
-    /** No attempt has a step before. */
+    /** The earliest time at which any attempt has a step. */
     private long nextNs = Env.NEVER;
 
     Traversal(SrpContext context, Contacts contacts) {
@@ -61,9 +62,9 @@ final class Traversal {
     }
 
     /**
-     * Begins to connect to a peer at the endpoint that the introducer names.
+     * Starts to connect to a peer at the endpoint that the introducer names.
      *
-     * @param group the own group whose member it is wanted as, if that is why
+     * @param group the joined group for which the peer is wanted, or null
      */
     void introduced(Bytes peerId, Endpoint to, int natBits, KnownPeer introducer, @Nullable GroupId group) {
         if (attempts.size() >= ATTEMPTS_MAX) {
@@ -127,7 +128,9 @@ final class Traversal {
         }
     }
 
-    /** A byte that only opens a port has come to one of the many sockets: this is the one by which the other side is reached. */
+    /**
+     * Handles a port opener that has arrived on a pool socket, which shows that this socket can reach the remote peer.
+     */
     void reached(int socket, Endpoint from) {
         if (!pool.owns(socket)) {
             return;
@@ -139,7 +142,7 @@ final class Traversal {
         }
     }
 
-    /** One byte each: any of them lets a datagram from that port in. */
+    /** Sends one byte to each of many random ports, so that the NAT admits datagrams from those ports. */
     private void openPorts(IpAddress ip) {
         RandomPorts ports = new RandomPorts();
         for (int i = 0; i < context.config.limits().openers(); i++) {
@@ -150,7 +153,7 @@ final class Traversal {
         }
     }
 
-    /** Counts the peer as reached through the one that introduced it, until a direct answer comes. */
+    /** Marks the peer as proxied by its introducer until a direct response arrives. */
     private void fallBack(Introduced introduced) {
         KnownPeer introducer = context.peers.get(introduced.introducerId());
         KnownPeer peer = contacts.admit(introduced.peerId(), introduced.to(), false);
@@ -172,7 +175,7 @@ final class Traversal {
         }
     }
 
-    /** A direct path is proven: the attempt has served, and its socket stays. */
+    /** Ends the attempt once a direct path is validated, and retains its pool socket. */
     void connected(KnownPeer peer) {
         attempts.remove(peer.id);
         if (pool.owns(peer.socket) && !pool.take(peer.socket)) {
@@ -180,7 +183,7 @@ final class Traversal {
         }
     }
 
-    /** The peer wants no connection: nothing more is tried. */
+    /** Ends the attempt because the peer has refused the connection. */
     void refused(Bytes peerId) {
         attempts.remove(peerId);
     }

@@ -1,43 +1,52 @@
 /**
- * The Stream Relay Protocol ("Latica"), version 6 (docs/protocol/srp.md). {@link dev.starling.srp.SrpMachine} is one peer. It
- * gives each input to one of its parts:
+ * The Stream Relay Protocol (SRP, "Latica"), version 6. Section numbers (§) in this module refer to
+ * docs/protocol/srp.md, which also defines the marks M (a compatible peer must), S (a better peer should) and Q (a
+ * quirk of the reference implementation).
+ *
+ * <p>A <em>cluster</em> is an application, and a <em>group</em> (subcluster) is a set of its peers that share a key. An
+ * <em>indexed peer</em> is a publicly reachable bootstrap node without a cluster. A <em>reference peer</em> runs the
+ * reference implementation, and a <em>Starling peer</em> also supports the extensions of this one. A <em>tick</em> is
+ * one keep-alive period, 30 s by default.
+ *
+ * <p>{@link dev.starling.srp.SrpMachine} is the state machine of one peer. It dispatches each input to one of its
+ * components:
  *
  * <pre>
- *   datagram ─► SrpCodec ─► SrpMachine ─┬─ PING, PONG ─► Contacts         who is there: proofs of address
- *                (rates)                │                  Heartbeats       whether they still are
- *                                       │                  Greetings        ids proven by keys, tokens for notes
- *                                       │                  Bootstraps       peers that were named, or are remembered
- *                                       │                  Reflection       what our NAT does
- *                                       │                  Memberships      which peer is in which group
- *                                       ├─ JOIN, INTRO ► JoinHandler      our announcements, and those of others
- *                                       │                  Introductions    bringing two peers together
- *                                       │                  Traversal        getting through to an introduced peer
- *                                       ├─ PUBLISH ────► PublishHandler   verified, cached, passed on
- *                                       │                  Openings         opened and delivered
- *                                       │                  Chains           fragments in their order
- *                                       │                  Multicast        which peers get it next
- *                                       ├─ SYNC ───────► Notes            to whom it goes
- *                                       │                  Comparisons      what one of two caches lacks, by summaries
- *                                       │                  Reconciliations  the same by sketches
- *                                       │                  Handovers        sending it
- *                                       ├─ QUERY ──────► Queries          questions and answers
- *                                       │                  Gaps             asking for packets that others link to
- *                                       └─ STREAM ─────► Streams          messages to one peer
- *   Publish ──────────────────────────────────────────► Publisher        signed, sealed, cut, sent
- *                                                          Holders          which peers have it
+ *   datagram ─► SrpCodec ─► SrpMachine ─┬─ PING, PONG ─► PingHandler           connections and address validation
+ *                (rate limits)          │                Heartbeats            failure detection
+ *                                       │                PingExtensionHandler  identity proofs, tokens for notes
+ *                                       │                BootstrapDialer       configured and remembered peers
+ *                                       │                NatTypeDetector       the local NAT type and public endpoint
+ *                                       │                GroupMembership       the groups of other peers
+ *                                       ├─ JOIN, INTRO ► JoinHandler           local and remote announcements
+ *                                       │                Introducer            introduces two peers to each other
+ *                                       │                NatTraversal          connects to an introduced peer
+ *                                       ├─ PUBLISH ────► PublishHandler        verifies, caches and relays
+ *                                       │                DeliveryQueue         decrypts and delivers
+ *                                       │                FragmentChains        verifies fragments in order
+ *                                       │                Multicast             selects the next hops
+ *                                       ├─ SYNC ───────► SyncHandler           dispatches summaries and notes
+ *                                       │                CacheSynchronizer     anti-entropy by summaries
+ *                                       │                SketchReconciler      anti-entropy by sketches
+ *                                       │                SyncPushQueue         sends the missing packets
+ *                                       ├─ QUERY ──────► QueryHandler          queries and responses
+ *                                       │                GapRepair             requests missing linked packets
+ *                                       └─ STREAM ─────► StreamPacketHandler   messages to one peer
+ *   Publish ───────────────────────────────────────────► Publisher             signs, encrypts, fragments and sends
+ *                                                        ReplicationTracker    counts the peers that hold a message
  * </pre>
  *
- * What they share is in {@code SrpContext}: the table of peers, the cache, the groups, and the way out. The packages inside this one
- * know nothing of it:
+ * <p>{@code SrpContext} holds the shared state: the peer table, the cache, the joined groups and the send path. The
+ * subpackages do not depend on it:
  *
  * <pre>
- *   srp ─┬─► srp.body      the JSON of control packets
- *        ├─► srp.cache ─► srp.summary    what is kept, and hashes of it
- *        ├─► srp.group     ids, marks, encryption and signatures
- *        ├─► srp.peers     who is known, who feeds whom, and whom else to ask
- *        ├─► srp.sketch    differences of caches, and the notes that tell them
- *        ├─► srp.sending   what may leave, in which order, and how fast
- *        └─► nat           what NATs do, for any protocol
+ *   srp ─┬─► srp.body      the JSON bodies of control packets
+ *        ├─► srp.cache ─► srp.summary    the packet cache and its hashes
+ *        ├─► srp.group     group ids, Bloom filters, encryption and signatures
+ *        ├─► srp.peers     the peer table, feeder selection and the address book
+ *        ├─► srp.sketch    set reconciliation and its messages
+ *        ├─► srp.sending   rate limits, priorities and congestion control
+ *        └─► nat           NAT behaviour, independent of the protocol
  * </pre>
  */
 @NullMarked

@@ -124,10 +124,10 @@ class SrpCodecTest {
     @Test
     void what_does_not_fit_is_refused_at_the_sender() {
         SrpPacket fits = SrpPacket.of(SrpType.PUBLISH).build();
-        assertRefused(fits.with().usr1(Bytes.wrap(new byte[33])).build(), "usr1 has at most 32 bytes, not 33");
-        assertRefused(fits.with().message(Bytes.wrap(new byte[1025])).build(), "message has at most 1024 bytes");
-        assertRefused(fits.with().sig(Bytes.wrap(new byte[65])).build(), "sig has at most 64 bytes");
-        assertRefused(fits.with().version(65_536).build(), "version lies in 0…65535, not 65536");
+        assertRefused(fits.with().usr1(Bytes.wrap(new byte[33])).build(), "usr1 must have at most 32 bytes, not 33");
+        assertRefused(fits.with().message(Bytes.wrap(new byte[1025])).build(), "message must have at most 1024 bytes");
+        assertRefused(fits.with().sig(Bytes.wrap(new byte[65])).build(), "sig must have at most 64 bytes");
+        assertRefused(fits.with().version(65_536).build(), "version must be in 0…65535, not 65536");
         assertRefused(fits.with().clock(-1).build(), "clock");
         assertRefused(fits.with().hops(1L << 32).build(), "hops");
         assertRefused(fits.with().ttlMs(1L << 32).build(), "ttl");

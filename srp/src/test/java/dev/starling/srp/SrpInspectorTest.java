@@ -199,8 +199,8 @@ class SrpInspectorTest {
             {"type":1,"usr1":"zz"} | usr1
             {"type":1,"usr5":"00"} | usr5
             {"type":1,"type":1} | malformed JSON
-            {"type":1} {"type":1} | follows
-            {"error":"bad-magic","reason":"x"} | refusal
+            {"type":1} {"type":1} | data after the JSON object
+            {"error":"bad-magic","reason":"x"} | describes an error
             {"type":1,"message":{"a":1},"messageHex":"7b7d"} | disagree
             {"type":1,"message":{"a":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]} | malformed JSON
             """)
@@ -214,7 +214,7 @@ class SrpInspectorTest {
     void a_field_beyond_its_maximum_is_refused() {
         assertThatThrownBy(() -> SrpInspector.encode("{\"type\":1,\"usr1\":\"" + "00".repeat(33) + "\"}"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("usr1 has at most 32 bytes, not 33");
+                .hasMessageContaining("usr1 must have at most 32 bytes, not 33");
         assertThatThrownBy(() -> SrpInspector.encode("{\"type\":1,\"message\":\"" + "x".repeat(70_000) + "\"}"))
                 .isInstanceOf(IllegalArgumentException.class);
     }

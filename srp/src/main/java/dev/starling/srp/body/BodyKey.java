@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON keys of control packets and what each may hold (docs/protocol/srp.md §3, "Predicates"). One bit a key
- * makes the sets of allowed and required keys plain numbers.
+ * The JSON keys of control packets and the kind of value that each takes (docs/protocol/srp.md §3). Each key has a bit,
+ * so the sets of allowed and required keys are plain integers.
  */
 enum BodyKey {
     REQUESTER_PEER_ID("requesterPeerId", Kind.PEER_ID),
@@ -34,12 +34,12 @@ enum BodyKey {
     RENDEZVOUS_DEADLINE("rendezvousDeadline", Kind.NUMBER),
     RENDEZVOUS_REQUESTER_PEER_ID("rendezvousRequesterPeerId", Kind.PEER_ID),
     KEY("key", Kind.TEXT),
-    /** Written by 0.5.4 into connection pings; 0.6 drops it, here it means nothing. */
+    /** Version 0.5.4 writes this key into connection pings. Version 0.6 drops it, and it is ignored here. */
     IS_HEARTBEAT("isHeartbeat", Kind.NUMBER),
-    /** Written by 0.5.4 into joins; 0.6 drops it, here it means nothing. */
+    /** Version 0.5.4 writes this key into JOINs. Version 0.6 drops it, and it is ignored here. */
     INITIAL("initial", Kind.BOOLEAN);
 
-    /** What a value must be. */
+    /** The kind of value that a key requires. */
     enum Kind {
         PEER_ID("64 hexadecimal digits"),
         SUMMARY_HASH("40 hexadecimal digits"),
@@ -52,7 +52,7 @@ enum BodyKey {
         BOOLEAN("true or false"),
         TEXT("text");
 
-        /** For messages to people. */
+        /** The description of a valid value, for error messages. */
         final String expected;
 
         Kind(String expected) {
@@ -62,7 +62,7 @@ enum BodyKey {
 
     private static final Map<String, BodyKey> BY_NAME = byName();
 
-    /** The key as it stands in JSON. */
+    /** The name of the key in JSON. */
     final String json;
 
     final Kind kind;
@@ -84,12 +84,12 @@ enum BodyKey {
         return BY_NAME.get(name);
     }
 
-    /** This key's bit in a set of keys. */
+    /** Returns this key's bit in a set of keys. */
     int bit() {
         return 1 << ordinal();
     }
 
-    /** The keys that a body of this type may have; none for questions, which have any. */
+    /** Returns the keys that a body of this type may have. The set is empty for a query, which may have any keys. */
     static int allowed(BodyType type) {
         return switch (type) {
             case PING -> PING_KEYS;
@@ -100,7 +100,7 @@ enum BodyKey {
         };
     }
 
-    /** The keys that a body of this type must have. */
+    /** Returns the keys that a body of this type must have. */
     static int required(BodyType type) {
         return switch (type) {
             case PING -> set(REQUESTER_PEER_ID);

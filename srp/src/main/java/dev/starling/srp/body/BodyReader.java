@@ -7,9 +7,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** Reads one JSON body of fixed keys into values by key, then into its record. Used once. */
+/**
+ * A single-use parser for one JSON body with fixed keys. It collects the values by key and then builds the body's
+ * record.
+ */
 final class BodyReader {
-    /** Where JavaScript's numbers stop being exact. */
+    /** The largest integer that JavaScript represents exactly. */
     private static final long NUMBER_MAX = 1L << 53;
 
     private static final int SHOWN_MAX = 40;
@@ -30,7 +33,7 @@ final class BodyReader {
                 return new SrpBodies.Parsed.Refused(problem);
             }
             if (parser.nextToken() != null) {
-                return new SrpBodies.Parsed.Refused("something follows the JSON object");
+                return new SrpBodies.Parsed.Refused("unexpected data after the JSON object");
             }
             return unready ? new SrpBodies.Parsed.Unready() : new SrpBodies.Parsed.Ok(body());
         } catch (JacksonException malformed) {
@@ -42,10 +45,10 @@ final class BodyReader {
         return new SrpBodies.Parsed.Refused("malformed JSON: " + shown(e.getOriginalMessage()));
     }
 
-    /** Null when all rules are kept. */
+    /** Reads the object, and returns a description of the first violation or null if it is valid. */
     private @Nullable String readObject(JsonParser parser) {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
-            return "the body of a " + type + " is a JSON object, not " + shownToken(parser);
+            return "the body of a " + type + " must be a JSON object, not " + shownToken(parser);
         }
         int allowed = BodyKey.allowed(type);
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -54,7 +57,7 @@ final class BodyReader {
                 return "a " + type + " has no key \"" + shown(name) + "\"";
             }
             if ((key.bit() & seen) != 0) {
-                return "the key " + key.json + " stands there twice";
+                return "the key " + key.json + " occurs twice";
             }
             seen |= key.bit();
             String problem = readValue(parser, key);
@@ -76,10 +79,13 @@ final class BodyReader {
         }
         Object value = value(parser, token, key.kind);
         values[key.ordinal()] = value;
-        return value == null ? key.json + " is " + key.kind.expected + ", not " + shownToken(parser) : null;
+        return value == null ? key.json + " must be " + key.kind.expected + ", not " + shownToken(parser) : null;
     }
 
-    /** Peers of the reference write null for what they do not know of themselves yet. */
+    /**
+     * Returns whether the key may be null. Reference peers write null for their own properties that they do not know
+     * yet.
+     */
     private boolean unknownYet(BodyKey key) {
         return switch (type) {
             case PING, PONG -> key == BodyKey.NAT_TYPE;
@@ -113,12 +119,12 @@ final class BodyReader {
                 : null;
     }
 
-    /** A JavaScript number without its fraction. */
+    /** Returns a JavaScript number truncated to an integer, or null if the token is not a number in range. */
     private static @Nullable Long number(JsonParser parser, JsonToken token) {
         if (!token.isNumeric()) {
             return null;
         }
-        // Written out, the largest number allowed has 16 digits; what is longer is not worth a big integer.
+        // The largest allowed integer has 16 digits, so a longer token is not worth parsing as a big integer.
         if (token == JsonToken.VALUE_NUMBER_INT && parser.getStringLength() <= 18) {
             long value = parser.getLongValue();
             return Math.abs(value) <= NUMBER_MAX ? Long.valueOf(value) : null;
@@ -159,7 +165,7 @@ final class BodyReader {
         return text;
     }
 
-    /** The value of an ASCII hexadecimal digit, or −1. */
+    /** Returns the value of an ASCII hexadecimal digit, or −1. */
     private static int digit(char c) {
         if (c >= '0' && c <= '9') {
             return c - '0';
@@ -196,11 +202,11 @@ final class BodyReader {
         return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
     }
 
-    /** A question is any object; of its keys only the id of a packet asked for matters. */
+    /** Parses a query, which may be any JSON object. Only the key {@code packetId} is interpreted. */
     static SrpBodies.Parsed question(Bytes message) {
         try (JsonParser parser = Json.body(message)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                return new SrpBodies.Parsed.Refused("a question is a JSON object, not " + shownToken(parser));
+                return new SrpBodies.Parsed.Refused("a query must be a JSON object, not " + shownToken(parser));
             }
             Bytes packetId = null;
             for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -212,7 +218,7 @@ final class BodyReader {
             }
             return parser.nextToken() == null
                     ? new SrpBodies.Parsed.Ok(new SrpBody.Question(message, packetId))
-                    : new SrpBodies.Parsed.Refused("something follows the JSON object");
+                    : new SrpBodies.Parsed.Refused("unexpected data after the JSON object");
         } catch (JacksonException malformed) {
             return malformed(malformed);
         }
@@ -291,7 +297,7 @@ final class BodyReader {
                 get(BodyKey.IS_CONNECTION));
     }
 
-    /** The value of a key; its type follows from the key's {@link BodyKey.Kind}. */
+    /** Returns the value of a key, whose type follows from the key's {@link BodyKey.Kind}. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private <T> @Nullable T get(BodyKey key) {
         return (T) values[key.ordinal()];
@@ -301,7 +307,7 @@ final class BodyReader {
     private <T> T required(BodyKey key) {
         T value = get(key);
         if (value == null) {
-            throw new IllegalStateException(key.json + " was checked to be there");
+            throw new IllegalStateException(key.json + " is missing although it was checked");
         }
         return value;
     }

@@ -1,11 +1,11 @@
 package dev.starling.srp.body;
 
-/** The kinds of JSON bodies, by the names of the packet types that have them. */
+/** The kinds of JSON bodies, named after their packet types. */
 public enum BodyType {
     PING,
     PONG,
     INTRO,
     JOIN,
-    /** Of a QUERY that is a question; answers are binary. */
+    /** The body of a QUERY request. Responses are binary. */
     QUERY
 }

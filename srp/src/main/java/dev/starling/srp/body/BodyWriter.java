@@ -4,12 +4,13 @@ import dev.starling.core.Bytes;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one flat JSON object in compact ASCII. Keys whose value is null are left out. */
+/** Builds one flat JSON object in compact ASCII. Keys with a null value are omitted. */
 final class BodyWriter {
     private final StringBuilder out = new StringBuilder(512).append('{');
 
     /**
-     * Adds a key: byte strings in hexadecimal, numbers and truth values bare, everything else as text.
+     * Adds a key. Byte strings are written in hexadecimal, numbers and booleans as literals, and all other values as
+     * strings.
      */
     BodyWriter put(BodyKey key, @Nullable Object value) {
         if (value == null) {
@@ -28,7 +29,7 @@ final class BodyWriter {
         return this;
     }
 
-    /** The object as bytes. */
+    /** Closes the object and returns its bytes. */
     Bytes end() {
         return Bytes.wrap(out.append('}').toString().getBytes(StandardCharsets.ISO_8859_1));
     }

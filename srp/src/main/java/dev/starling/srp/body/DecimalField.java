@@ -3,14 +3,14 @@ package dev.starling.srp.body;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Times that stand as decimal ASCII digits in user fields. */
+/** Encodes timestamps as decimal ASCII digits in the user fields of a packet. */
 public final class DecimalField {
-    /** Enough for milliseconds until the year 33658. */
+    /** The maximum number of digits, which suffices for milliseconds until the year 33658. */
     private static final int DIGITS_MAX = 15;
 
     private DecimalField() {}
 
-    /** The number, or null when the field is anything but 1…15 digits. */
+    /** Returns the number, or null unless the field consists of 1 to 15 digits. */
     public static @Nullable Long parse(Bytes field) {
         if (field.isEmpty() || field.length() > DIGITS_MAX) {
             return null;

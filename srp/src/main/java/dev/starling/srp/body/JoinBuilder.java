@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the keys of a JOIN; what is not set is absent. */
+/** A builder for the body of a JOIN. Keys that are not set are omitted. */
 public final class JoinBuilder {
     private final Bytes requesterPeerId;
     private final int natType;
@@ -41,7 +41,7 @@ public final class JoinBuilder {
         return this;
     }
 
-    /** The group, as base64 of both ids with a colon between. */
+    /** Sets {@code key} to the Base64 encodings of both ids, separated by a colon. */
     public JoinBuilder group(Bytes clusterId, Bytes subclusterId) {
         Base64.Encoder base64 = Base64.getEncoder();
         return key(base64.encodeToString(clusterId.shared()) + ":" + base64.encodeToString(subclusterId.shared()));

@@ -14,21 +14,21 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * The text of a JOIN, to which relays add: the first public one fills in where it can be met, and keeps the packet's id
- * (docs/protocol/srp.md §2, last quirk, and §7). The id is checked against the text without those additions; all other
- * text is kept byte for byte, because the id was made over it.
+ * Adds a rendezvous to the body of a JOIN, and reconstructs the original body to verify its id. The first public relay
+ * adds its own address without changing the packet id (docs/protocol/srp.md §2 and §7), so the id is verified against
+ * the text without those additions. All other text is preserved byte for byte, because the id covers it.
  */
 public final class JoinText {
-    /** Whether a text has been found that a packet's id was made over. */
+    /** The result of searching for the text over which a packet id was computed. */
     public enum Original {
         FOUND,
-        /** There is none: the id is forged. */
+        /** No such text exists, so the id is forged. */
         NONE,
-        /** The relay has put its own words in place of some, and nobody can tell. */
+        /** The relay has overwritten some of the sender's values, so the id cannot be verified. */
         OVERWRITTEN
     }
 
-    /** What a relay fills in, in the order in which it appends what is not there yet. */
+    /** The keys that a relay sets, in the order in which it appends the missing ones. */
     private static final List<BodyKey> FILLED_IN = List.of(
             BodyKey.RENDEZVOUS_ADDRESS,
             BodyKey.RENDEZVOUS_PORT,
@@ -39,9 +39,9 @@ public final class JoinText {
     private JoinText() {}
 
     /**
-     * Looks for the text that the sender wrote in one that a relay has filled in.
+     * Searches for the sender's original text in a body that a relay has modified.
      *
-     * @param hasId whether the packet's id belongs to a text
+     * @param hasId tests whether the packet id matches a text
      */
     public static Original original(Bytes filledIn, Predicate<Bytes> hasId) {
         Map<String, String> members = members(filledIn);
@@ -58,11 +58,15 @@ public final class JoinText {
         if (hasId.test(object(members)) || (reply && withSomeType(members, hasId))) {
             return Original.FOUND;
         }
-        // A reply that named its rendezvous itself cannot be rebuilt: the relay put its own name in that place.
+        // A reply that named its rendezvous peer cannot be reconstructed, because the relay overwrote that id with its
+        // own.
         return reply && overwritten ? Original.OVERWRITTEN : Original.NONE;
     }
 
-    /** In a reply the relay overwrote the sender's type with its own: one of the valid ones, or none, was there. */
+    /**
+     * Tries each valid NAT type, and none, as the original value. In a reply, the relay has overwritten the sender's
+     * type with its own.
+     */
     private static boolean withSomeType(Map<String, String> members, Predicate<Bytes> hasId) {
         String key = BodyKey.RENDEZVOUS_TYPE.json;
         for (int bits = 0; bits < 32; bits++) {
@@ -90,11 +94,11 @@ public final class JoinText {
     }
 
     /**
-     * The body of a JOIN with a rendezvous filled in as the first public relay does, values already there overwritten
-     * in their place. The body itself where it is malformed or would grow beyond a packet.
+     * Adds a rendezvous to the body of a JOIN, as the first public relay does, and overwrites existing values in place.
+     * Returns the body unchanged if it is malformed or the result would not fit into a packet.
      *
-     * @param natType the relay's own
-     * @param deadlineMs milliseconds since 1970 until which it can be met
+     * @param natType the relay's NAT type
+     * @param deadlineMs the expiry of the rendezvous, in milliseconds since 1970
      */
     public static Bytes fillIn(Bytes message, IpAddress address, int port, int natType, Bytes peerId, long deadlineMs) {
         Map<String, String> members = members(message);
@@ -120,8 +124,8 @@ public final class JoinText {
     }
 
     /**
-     * The members of a JSON object in their order: key to the raw text of key and value, one char a byte. Null where
-     * {@code message} is no such thing.
+     * Returns the members of a JSON object in order, mapping each key to the raw text of its key and value with one
+     * char per byte. Returns null if {@code message} is not a JSON object.
      */
     private static @Nullable Map<String, String> members(Bytes message) {
         List<String> names = new ArrayList<>();
@@ -152,7 +156,7 @@ public final class JoinText {
         return members;
     }
 
-    /** Text of one member without the comma and the white space that follow it. */
+    /** Returns the text of one member without the trailing comma and white space. */
     private static String value(String text, int from, int to, boolean last) {
         String member = text.substring(from, to).strip();
         return last ? member : member.substring(0, member.length() - 1).strip();

@@ -14,19 +14,19 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
 
 /**
- * JSON as strangers send it: UTF-8 only (no byte order mark, no guessing of UTF-16), one value, nested at most {@link
- * #DEPTH_MAX} deep, no key twice in one object.
+ * JSON parsing and writing for untrusted input. The input must be UTF-8 (no byte order mark and no UTF-16 detection)
+ * and contain one value, nested at most {@link #DEPTH_MAX} deep and without duplicate keys.
  */
 public final class Json {
-    /** Levels of objects and arrays. */
+    /** The maximum nesting depth of objects and arrays. */
     static final int DEPTH_MAX = 32;
 
-    /** For bodies whose keys are checked one by one by the caller, duplicates included. */
+    /** The factory for bodies whose keys the caller checks individually, including for duplicates. */
     private static final JsonFactory KEYS_BY_CALLER = factory(SrpBodies.BYTES_MAX, false);
 
     private static final JsonFactory BODIES = factory(SrpBodies.BYTES_MAX, true);
 
-    /** The longest line: every field in hexadecimal and the message once more, escaped. */
+    /** The maximum length of a line, which holds every field in hexadecimal plus the escaped message. */
     private static final int LINE_MAX = 65_536;
 
     private static final JsonFactory LINES = factory(LINE_MAX, true);
@@ -47,24 +47,24 @@ public final class Json {
                 .build();
     }
 
-    /** A reader of a packet body that does not look for duplicate keys. */
+    /** Returns a parser for a packet body that does not check for duplicate keys. */
     static JsonParser flat(Bytes body) {
         return KEYS_BY_CALLER.createParser(ObjectReadContext.empty(), body.shared());
     }
 
-    /** A reader of a packet body. */
+    /** Returns a parser for a packet body. */
     public static JsonParser body(Bytes body) {
         return BODIES.createParser(ObjectReadContext.empty(), body.shared());
     }
 
-    /** A reader of a line of text. */
+    /** Returns a parser for a line of text. */
     public static JsonParser line(String line) {
         return LINES.createParser(ObjectReadContext.empty(), line);
     }
 
     /**
-     * The one JSON value that {@code body} consists of, in compact ASCII with its keys in their order and its numbers
-     * letter by letter; null when it is malformed, nested too deeply or names a key twice.
+     * Returns the single JSON value in {@code body} as compact ASCII, preserving the key order and the spelling of
+     * numbers. Returns null if it is malformed, nested too deeply or has a duplicate key.
      */
     public static @Nullable String compact(Bytes body) {
         try (JsonParser parser = body(body)) {
@@ -79,7 +79,10 @@ public final class Json {
         }
     }
 
-    /** Appends the value at the parser's current token, compact and in ASCII; the parser then stands on its end. */
+    /**
+     * Appends the value at the parser's current token as compact ASCII, and leaves the parser at the value's last
+     * token.
+     */
     public static void copyValue(JsonParser parser, StringBuilder out) {
         int depth = 0;
         JsonToken previous = JsonToken.NOT_AVAILABLE;
@@ -112,7 +115,7 @@ public final class Json {
         }
     }
 
-    /** Appends {@code text} quoted, everything outside printable ASCII as {@code \\u} escapes. */
+    /** Appends {@code text} in quotes, with all characters outside printable ASCII escaped. */
     public static void appendString(StringBuilder out, String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {

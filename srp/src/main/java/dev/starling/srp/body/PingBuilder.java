@@ -3,7 +3,7 @@ package dev.starling.srp.body;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the keys of a PING; what is not set is absent. */
+/** A builder for the body of a PING. Keys that are not set are omitted. */
 public final class PingBuilder {
     private final Bytes requesterPeerId;
     private @Nullable Bytes cacheSummaryHash;

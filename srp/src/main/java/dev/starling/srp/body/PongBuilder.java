@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the keys of a PONG; what is not set is absent. */
+/** A builder for the body of a PONG. Keys that are not set are omitted. */
 public final class PongBuilder {
     private final Bytes responderPeerId;
     private final Bytes requesterPeerId;

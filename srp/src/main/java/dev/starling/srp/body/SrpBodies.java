@@ -3,41 +3,41 @@ package dev.starling.srp.body;
 import dev.starling.core.Bytes;
 
 /**
- * Reads and writes the JSON bodies of control packets (docs/protocol/srp.md §3). Reading is stricter than the
- * reference, which stops checking at the first absent key: here every key is checked. The exceptions are for peers that
- * exist: {@code natType} null in a PING, and the keys that only version 0.5.4 writes.
+ * Parses and writes the JSON bodies of control packets (docs/protocol/srp.md §3). The parser checks every key and is
+ * thus stricter than the reference implementation, which stops at the first absent key. For compatibility with deployed
+ * peers, it accepts a null {@code natType} in a PING and the keys that only version 0.5.4 writes.
  */
 public final class SrpBodies {
-    /** The longest body, in bytes: that of a packet. */
+    /** The maximum length of a body in bytes, which is that of a packet's message. */
     public static final int BYTES_MAX = 1024;
 
     private SrpBodies() {}
 
-    /** What {@link #parse} makes of a body. */
+    /** The result of {@link #parse}. */
     public sealed interface Parsed {
-        /** A body that keeps all the rules. */
+        /** A valid body. */
         record Ok(SrpBody body) implements Parsed {}
 
         /**
-         * Anything else.
+         * An invalid body.
          *
-         * @param detail which rule was broken and by what, for people
+         * @param detail a human-readable description of the violation
          */
         record Refused(String detail) implements Parsed {}
 
-        /** A join of a peer that does not know its own address or NAT type yet: well-formed, and of no use. */
+        /** A JOIN from a peer that does not know its own address or NAT type yet. It is well-formed but unusable. */
         record Unready() implements Parsed {}
     }
 
-    /** Whether the number is a NAT type that a peer may announce: bits 0 and 2 set, no bit above 4. */
+    /** Returns whether a peer may announce this NAT type: bits 0 and 2 are set, and no bit above 4. */
     public static boolean isNatType(int bits) {
         return bits >= 0 && bits < 32 && (bits & 0b101) == 0b101;
     }
 
-    /** Reads a body of this type. Never throws. */
+    /** Parses a body of this type. It never throws. */
     public static Parsed parse(BodyType type, Bytes message) {
         if (message.length() > BYTES_MAX) {
-            return new Parsed.Refused("a body has at most " + BYTES_MAX + " bytes, not " + message.length());
+            return new Parsed.Refused("a body must have at most " + BYTES_MAX + " bytes, not " + message.length());
         }
         return switch (type) {
             case PING, PONG, INTRO, JOIN -> new BodyReader(type).read(message);
@@ -45,7 +45,10 @@ public final class SrpBodies {
         };
     }
 
-    /** Writes a body as the reference does: compact, pure ASCII, its keys in its order, absent ones left out. */
+    /**
+     * Writes a body as the reference implementation does: as compact ASCII, in the same key order, and without absent
+     * keys.
+     */
     public static Bytes write(SrpBody body) {
         return switch (body) {
             case SrpBody.Ping ping -> ping(ping);
@@ -56,7 +59,7 @@ public final class SrpBodies {
         };
     }
 
-    /** Requests of the traversal put the flags first, all other pings the sender. */
+    /** Writes a ping. Traversal requests start with the flags, and all other pings with the sender's id. */
     private static Bytes ping(SrpBody.Ping b) {
         BodyWriter out = new BodyWriter();
         boolean flagsFirst = b.isConnection() != null && b.cacheSize() == null;
@@ -113,7 +116,10 @@ public final class SrpBodies {
                 .end();
     }
 
-    /** A rendezvous reply has its own type before what a relay adds; in an announcement the relay adds the type too. */
+    /**
+     * Writes a JOIN. A rendezvous reply has its own type before the relay's keys, while in an announcement the relay
+     * adds the type too.
+     */
     private static Bytes join(SrpBody.Join b) {
         BodyWriter out = new BodyWriter()
                 .put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId())

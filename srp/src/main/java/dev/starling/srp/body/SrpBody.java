@@ -5,19 +5,19 @@ import dev.starling.core.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON bodies of control packets (docs/protocol/srp.md §3). Components bear the names of the JSON keys and stand in
- * the order of that section's table; null means the key is absent. Peer ids are 32 bytes, summary hashes 20, ports
- * 1…65535, NAT types those of {@link SrpBodies#isNatType}, times milliseconds, addresses IPv4. {@code reflectionId} (12) and
- * {@code pingId} (12 or 13) are hexadecimal text, because they are echoed letter by letter.
+ * The JSON body of a control packet (docs/protocol/srp.md §3). Components are named after the JSON keys, and null means
+ * that the key is absent. Peer ids have 32 bytes and summary hashes 20. Ports are in 1…65535, NAT types satisfy
+ * {@link SrpBodies#isNatType}, times are in milliseconds, and addresses are IPv4. {@code reflectionId} (12 digits) and
+ * {@code pingId} (12 or 13 digits) are hexadecimal strings, because they must be echoed verbatim.
  */
 public sealed interface SrpBody {
-    /** What kind it is. */
+    /** Returns the kind of this body. */
     BodyType type();
 
     /**
-     * A sign of life, a reflection request or, with {@code isConnection} and {@code natType}, a connection request.
+     * A keep-alive, a reflection request or, with {@code isConnection} and {@code natType}, a connection request.
      *
-     * @param natType null also where the reference writes null, before it knows its own
+     * @param natType null if the key is absent or null; reference peers write null until they know their type
      */
     record Ping(
             Bytes requesterPeerId,
@@ -41,12 +41,12 @@ public sealed interface SrpBody {
     }
 
     /**
-     * The answer to a {@link Ping}.
+     * The response to a {@link Ping}.
      *
-     * @param requesterPeerId who sent the ping
-     * @param responderPeerId who answers
-     * @param port the requester's port as the responder saw it, or the probe port asked for
-     * @param address the requester's address as the responder saw it
+     * @param requesterPeerId the sender of the ping
+     * @param responderPeerId the sender of this response
+     * @param port the requester's port as the responder observed it, or the requested probe port
+     * @param address the requester's address as the responder observed it
      */
     record Pong(
             Bytes requesterPeerId,
@@ -72,9 +72,9 @@ public sealed interface SrpBody {
     }
 
     /**
-     * Somebody to connect to.
+     * An introduction of a peer to connect to.
      *
-     * @param requesterPeerId the peer being introduced, whose NAT type, address and port follow
+     * @param requesterPeerId the introduced peer, to which the NAT type, address and port belong
      * @param responderPeerId the introducer
      */
     record Intro(
@@ -93,11 +93,11 @@ public sealed interface SrpBody {
     }
 
     /**
-     * A peer announcing itself in a group; or, with {@code rendezvousRequesterPeerId}, answering such an announcement
+     * A peer's announcement in a group or, with {@code rendezvousRequesterPeerId}, a reply to such an announcement
      * through a rendezvous (§7).
      *
-     * @param rendezvousDeadline milliseconds since 1970
-     * @param key base64 of the cluster id, a colon, base64 of the subcluster id
+     * @param rendezvousDeadline the expiry of the rendezvous, in milliseconds since 1970
+     * @param key the cluster id and the subcluster id in Base64, separated by a colon
      */
     record Join(
             @Nullable IpAddress rendezvousAddress,
@@ -120,13 +120,13 @@ public sealed interface SrpBody {
     }
 
     /**
-     * A question to everybody, any JSON object.
+     * A multicast query, which may be any JSON object.
      *
-     * @param json the object as it came
-     * @param packetId its key of that name where that is 64 hexadecimal digits: a packet asked for
+     * @param json the object as it was received
+     * @param packetId the id of a requested packet, if the key of that name holds 64 hexadecimal digits
      */
     record Question(Bytes json, @Nullable Bytes packetId) implements SrpBody {
-        /** A question for a packet by its id. */
+        /** Returns a query for the packet with this id. */
         public static Question packet(Bytes packetId) {
             return new Question(Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}"), packetId);
         }

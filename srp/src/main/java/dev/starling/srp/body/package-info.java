@@ -1,7 +1,8 @@
 /**
- * The JSON in control packets (docs/protocol/srp.md §3): {@link dev.starling.srp.body.SrpBodies} reads and writes a {@link
- * dev.starling.srp.body.SrpBody}, {@link dev.starling.srp.body.JoinText} follows what relays do to the text of a join, and the builders
- * collect what is sent. Input is what strangers send: a body that breaks a rule is refused with a reason, never an exception.
+ * The JSON bodies of control packets (docs/protocol/srp.md §3). {@link dev.starling.srp.body.SrpBodies} parses and
+ * writes a {@link dev.starling.srp.body.SrpBody}, {@link dev.starling.srp.body.JoinText} handles the changes that
+ * relays make to a JOIN, and the builders assemble outgoing bodies. Input is untrusted: an invalid body is refused with
+ * a reason and never causes an exception.
  */
 @NullMarked
 package dev.starling.srp.body;

@@ -4,31 +4,31 @@ import dev.starling.core.IpAddress;
 import dev.starling.tables.Expiring;
 import org.jspecify.annotations.Nullable;
 
-/** A packet in the {@link PacketCache}, a link in the {@link CacheList}s that it belongs to. */
+/** A packet in the {@link PacketCache}. It is also a node of the {@link CacheList}s to which it belongs. */
 public final class CacheEntry<P> extends Expiring {
     final P packet;
 
-    /** Encoded size, bytes. */
+    /** The encoded size in bytes. */
     final int size;
 
-    /** What it takes of the cache's room, bytes. */
+    /** The number of bytes charged against the cache's capacity. */
     final int charge;
 
     final long insertedNs;
 
-    /** The address that handed it over; null for own publications and restored packets. */
+    /** The address that sent the packet, or null for a local publication or a restored packet. */
     final @Nullable IpAddress sender;
 
-    /** Whether it belongs to a group that we have joined. */
+    /** Whether the packet belongs to a joined group. */
     boolean own;
 
-    /** Whether this peer has published it lately. */
+    /** Whether this peer published the packet recently. */
     boolean published;
 
-    /** Whether it was spreading when it came, not handed over. */
+    /** Whether the packet arrived by multicast rather than by a cache comparison. */
     boolean spreading;
 
-    /** Neighbours in the lists: older and younger one for each slot. */
+    /** The list links: the older and the younger neighbour for each slot. */
     @SuppressWarnings("unchecked")
     final @Nullable CacheEntry<P>[] around = (CacheEntry<P>[]) new CacheEntry<?>[2 * CacheList.Slot.COUNT];
 

@@ -3,15 +3,15 @@ package dev.starling.srp.cache;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Entries of the cache from the oldest to the youngest, linked through themselves, with the room that they take. */
+/** An intrusive doubly linked list of cache entries from oldest to youngest, which tracks their total charge. */
 final class CacheList<P> {
-    /** Which pair of an entry's links a list uses; an entry is in at most one list of each. */
+    /** The pair of an entry's links that a list uses. An entry is in at most one list per slot. */
     enum Slot {
         /** All own or all foreign packets. */
         AGE,
         /** The foreign packets of one cluster. */
         CLUSTER,
-        /** The foreign packets that one address has handed over. */
+        /** The foreign packets from one address. */
         SENDER;
 
         static final int COUNT = values().length;
@@ -23,7 +23,7 @@ final class CacheList<P> {
     private @Nullable CacheEntry<P> last;
     private long charged;
 
-    /** All up to this one have been passed over by {@link #firstBut}; and the room that they take. */
+    /** The last entry that {@link #firstBut} has skipped. The next field is the total charge of the skipped entries. */
     private @Nullable CacheEntry<P> lastSpared;
 
     private long spared;
@@ -33,15 +33,16 @@ final class CacheList<P> {
         younger = older + 1;
     }
 
-    /** The oldest, or null. */
+    /** Returns the oldest entry, or null. */
     @Nullable
     CacheEntry<P> first() {
         return first;
     }
 
     /**
-     * The oldest that is not to be spared, unless those before it take more than so many bytes or there is none: then the oldest of all. One that has been
-     * passed over is not looked at again until it is the oldest, so that a call costs a few steps in the mean.
+     * Returns the oldest entry that need not be spared. If there is no such entry, or the spared entries before it
+     * exceed {@code sparedMax} bytes, it returns the oldest of all. A skipped entry is not examined again until it is
+     * the oldest, so a call takes amortized constant time.
      */
     @Nullable
     CacheEntry<P> firstBut(Predicate<CacheEntry<P>> toSpare, long sparedMax) {
@@ -64,12 +65,12 @@ final class CacheList<P> {
         return first == null;
     }
 
-    /** The room that all entries take, bytes. */
+    /** Returns the total charge of all entries in bytes. */
     long charged() {
         return charged;
     }
 
-    /** Adds an entry that is younger than all others. */
+    /** Appends an entry that is younger than all others. */
     void append(CacheEntry<P> entry) {
         entry.around[older] = last;
         entry.around[younger] = null;
@@ -104,7 +105,7 @@ final class CacheList<P> {
         charged -= entry.charge;
     }
 
-    /** Forgets all entries without touching them; they are appended to lists again. */
+    /** Empties the list without resetting the entries' links, which are overwritten when they are appended again. */
     void clear() {
         first = null;
         last = null;

@@ -9,34 +9,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The foreign part of the cache: how much of it each cluster and sender takes, and which packet goes when it is full.
+ * The quotas for the foreign part of the cache. It tracks the usage of each cluster and sender, and selects the packet
+ * to evict when the cache is full.
  *
- * <p>A cluster and a sender each have a guaranteed share at most: what they hold beyond it is borrowed. Room that nobody
- * else needs may be borrowed freely, since an indexed peer that serves a single cluster should use all of its cache; but
- * once the cache is full, one that is beyond its share pays for newcomers of its own, and the one furthest beyond it
- * pays for the newcomers of others. Where nobody is beyond its share, a cluster displaces others only until it holds as
- * much as one sender may. So the junk of one cluster never displaces more than that, whether it came before or after, and
- * from however many senders.
+ * <p>Each cluster and each sender has a quota, and anything beyond it is borrowed. Unused space may be borrowed freely,
+ * because an indexed peer that serves a single cluster should use its whole cache. Once the cache is full, a cluster or
+ * sender over its quota has its own packets evicted for its new ones, and the one furthest over its quota has its
+ * packets evicted for those of others. If none is over its quota, a cluster displaces others only until it reaches one
+ * sender's quota. Junk from one cluster therefore never displaces more than that, regardless of its timing and of the
+ * number of senders.
  *
- * <p>A neighbour hands over letters and floods alike. So a sender pays with packets of large clusters first: those of clusters that hold less than a sender
- * may are spared, in the room that it has borrowed and up to half a share. "Oldest" below means after these.
+ * <p>A neighbour relays both ordinary messages and floods. A sender therefore loses the packets of large clusters
+ * first. Packets of clusters that hold less than one sender's quota are spared, within the space that the sender has
+ * borrowed and up to half a quota. "Oldest" below excludes the spared packets.
  */
 final class CacheShares<P> {
     private final PacketFields<P> fields;
     private final long clusterShare;
     private final long senderShare;
     private final CacheList<P> all = new CacheList<>(CacheList.Slot.AGE);
-    // Looked up, never iterated.
+    // These maps are never iterated.
     private final Map<Bytes, CacheList<P>> clusters = new HashMap<>();
     private final Map<IpAddress, CacheList<P>> senders = new HashMap<>();
-    /** Those beyond their share; fewer than the two divisors together, hence searched one by one. */
+    /**
+     * The clusters that are over their quota; the next list holds such senders. Both together have fewer entries than
+     * the sum of the two divisors, so they are searched linearly.
+     */
     private final List<CacheList<P>> borrowingClusters = new ArrayList<>();
 
     private final List<CacheList<P>> borrowingSenders = new ArrayList<>();
 
     /**
-     * @param clusterShare the room guaranteed to one cluster at most, bytes
-     * @param senderShare the room guaranteed to one sender at most, bytes
+     * Creates empty quotas.
+     *
+     * @param clusterShare the quota of one cluster in bytes
+     * @param senderShare the quota of one sender in bytes
      */
     CacheShares(PacketFields<P> fields, long clusterShare, long senderShare) {
         this.fields = fields;
@@ -44,18 +51,18 @@ final class CacheShares<P> {
         this.senderShare = senderShare;
     }
 
-    /** The room that foreign packets take, bytes. */
+    /** Returns the total charge of the foreign packets in bytes. */
     long charged() {
         return all.charged();
     }
 
-    /** The room that one cluster's foreign packets take, bytes. */
+    /** Returns the total charge of one cluster's foreign packets in bytes. */
     long chargedTo(Bytes clusterId) {
         CacheList<P> list = clusters.get(clusterId);
         return list == null ? 0 : list.charged();
     }
 
-    /** Adds an entry younger than all others. */
+    /** Adds an entry that is younger than all others. */
     void add(CacheEntry<P> entry) {
         all.append(entry);
         CacheList<P> cluster =
@@ -87,7 +94,7 @@ final class CacheShares<P> {
         }
     }
 
-    /** Whether the list is empty now. */
+    /** Removes an entry from a list, and returns whether the list is now empty. */
     private static <P> boolean remove(
             CacheList<P> list, CacheEntry<P> entry, long share, List<CacheList<P>> borrowing) {
         boolean before = list.charged() > share;
@@ -99,8 +106,9 @@ final class CacheShares<P> {
     }
 
     /**
-     * The entry that gives way to a foreign packet: its sender's or cluster's own oldest if that is beyond its share with it, then
-     * the one furthest beyond its share, then the cluster's own oldest if it holds more than newcomers may displace.
+     * Returns the entry to evict for a new foreign packet. This is the oldest entry of the packet's sender or cluster
+     * if that would exceed its quota. Otherwise it is the oldest entry of the one furthest over its quota, then that of
+     * the packet's cluster if it holds more than it may displace, and finally the oldest of all.
      */
     @Nullable
     CacheEntry<P> victimFor(P newcomer, @Nullable IpAddress from, int charge) {
@@ -119,7 +127,10 @@ final class CacheShares<P> {
         return cluster != null && cluster.charged() + charge > senderShare ? cluster.first() : all.first();
     }
 
-    /** The entry that gives way to any packet: the oldest of the one furthest beyond its share, or else of all; null if none is left. */
+    /**
+     * Returns the entry to evict for an own packet: the oldest of the cluster or sender furthest over its quota, or
+     * else the oldest of all. Returns null if there are no foreign packets.
+     */
     @Nullable
     CacheEntry<P> victim() {
         CacheList<P> borrower = borrower();
@@ -127,12 +138,12 @@ final class CacheShares<P> {
     }
 
     private @Nullable CacheEntry<P> payment(CacheList<P> payer) {
-        // Within its share there has to be room for a whole message of the largest size.
+        // The sender's quota must still hold a complete message of the maximum size.
         long sparedMax = Math.min(senderShare / 2, payer.charged() - senderShare);
         return payer.firstBut(entry -> chargedTo(fields.clusterId(entry.packet)) < senderShare, sparedMax);
     }
 
-    /** The one furthest beyond its share; null when nobody is. */
+    /** Returns the list of the cluster or sender that is furthest over its quota, or null if all are within theirs. */
     private @Nullable CacheList<P> borrower() {
         CacheList<P> worst = null;
         double worstRatio = 0;

@@ -6,23 +6,27 @@ import dev.starling.srp.summary.SummaryTrie;
 import dev.starling.tables.ExpiringMap;
 
 /**
- * The two names of a message of several packets (docs/protocol/srp.md §2). Here it is known by its head's id. Reference
- * peers name it by a hash over the whole sealed message, and their answers follow that name. Ours must, too: a packet
- * that follows the head's id counts as one of its fragments there, and the message is never composed.
+ * Maps between the two ids of a fragmented message (docs/protocol/srp.md §2). Starling identifies the message by its
+ * head's id. Reference peers identify it by a hash over the whole encrypted message, and their replies link to that id.
+ * Starling's replies must do the same, because a reference peer treats any packet that links to the head's id as a
+ * fragment and then never reassembles the message.
  */
 public final class ComposedIds {
     private static final int KNOWN_MAX = 16_384;
-    /** Answers may come for as long as the message lives, and a while after. */
+    /** The lifetime of a mapping. Replies may arrive throughout the message's lifetime and for a while after it. */
     private static final long KNOWN_NS = 2 * Lifetime.MAX_MS * 1_000_000L;
 
     private final ExpiringMap<Bytes, Bytes> composedByHead = new ExpiringMap<>(KNOWN_MAX);
-    /** Two for each message: the name depends on whether the head or a fragment came last. */
+    /**
+     * The reverse mapping. It has two entries per message, because the composed id depends on whether the head or a
+     * fragment arrived last.
+     */
     private final ExpiringMap<Bytes, Bytes> headByComposed = new ExpiringMap<>(2 * KNOWN_MAX);
 
     /**
-     * Learns the names of a whole message of several packets.
+     * Computes and records the composed ids of a complete fragmented message.
      *
-     * @param previousId what its head follows
+     * @param previousId the {@code previousId} of its head
      */
     public void learn(Bytes headId, Bytes previousId, Bytes sealed, long nowNs) {
         Bytes byFragment = name(headId, sealed);
@@ -35,22 +39,23 @@ public final class ComposedIds {
         return Bytes.wrap(Hashes.sha256(previousId.shared(), sealed.shared()));
     }
 
-    /** Whether the names of the message with this head are known. */
+    /** Returns whether the composed ids of the message with this head are known. */
     public boolean knows(Bytes headId, long nowNs) {
         return composedByHead.contains(headId, nowNs);
     }
 
-    /** What an answer to the message with this id names as its predecessor. */
+    /** Returns the id that a reply to this message must name as its predecessor. */
     public Bytes linkTo(Bytes packetId, long nowNs) {
         Bytes composed = composedByHead.get(packetId, nowNs);
         return composed == null ? packetId : composed;
     }
 
     /**
-     * The message that a packet follows, by the id under which it was delivered here.
+     * Returns the local id of the message that a packet follows.
      *
-     * @param previousId what the packet names as its predecessor
-     * @param usr3 where Starling peers name the head as well, so that the link is understood before the message is whole
+     * @param previousId the predecessor that the packet names
+     * @param usr3 the field in which Starling peers also send the head's id, so that the link resolves before the
+     *     message is complete
      */
     public Bytes followedBy(Bytes previousId, Bytes usr3, long nowNs) {
         Bytes head = headByComposed.get(previousId, nowNs);

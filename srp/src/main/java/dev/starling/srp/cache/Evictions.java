@@ -7,19 +7,26 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The packets that have lately found no room in the cache. Others may hold them for hours; asked for again, they would only be dropped. */
+/**
+ * The ids of recently evicted packets. Other peers may hold them for hours, but requesting them again would be
+ * pointless, because they would be dropped.
+ */
 public final class Evictions {
-    /** As many as a usual cache holds of full packets. */
+    /** The capacity, which is about the number of full-size packets in a typical cache. */
     private static final int MAX = 16_384;
 
     private final IdRow row = new IdRow();
 
-    /** When each is forgotten, the oldest first. */
+    /** The expiry time of each id, oldest first. */
     private final Deque<Long> endsNs = new ArrayDeque<>(0);
 
     private long added;
 
-    /** @param untilNs no earlier than for those before */
+    /**
+     * Adds an evicted id.
+     *
+     * @param untilNs its expiry time, which must not be earlier than those of previous ids
+     */
     public void add(Bytes packetId, long untilNs) {
         if (endsNs.size() == MAX) {
             forgetOldest();
@@ -40,7 +47,7 @@ public final class Evictions {
         return !endsNs.isEmpty();
     }
 
-    /** Of the names in a sketch, those of other packets than these. */
+    /** Returns the short ids from a sketch that do not belong to an evicted packet. */
     public List<Long> others(List<Long> names, long salt, long nowNs) {
         return names.isEmpty() || !any(nowNs) ? names : new Sketch(row, salt).lacking(names);
     }

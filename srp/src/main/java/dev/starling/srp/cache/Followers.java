@@ -7,26 +7,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Cached packets by the packet that they name as their predecessor: the fragments of a head, and the messages that
- * follow a message (docs/protocol/srp.md §2).
+ * An index of cached packets by the predecessor that they name: the fragments of a head and the messages that follow a
+ * message (docs/protocol/srp.md §2).
  *
- * <p>Bounded for each predecessor, because anybody can name any: of fragments the youngest few for each position, so
- * that forged ones cannot crowd out those of other positions; of messages the youngest few in all. What falls out stays
- * in the cache and is found by its id.
+ * <p>The index is bounded per predecessor, because any peer can name any predecessor. It holds the youngest few
+ * fragments for each position, so that forged fragments cannot displace those of other positions, and the youngest few
+ * messages in total. A packet that drops out of the index remains in the cache and can be found by its id.
  */
 public final class Followers<P> {
-    /** Packets that claim the same position of the same message, of which at most one is right. */
+    /** The maximum number of packets that claim the same position in a message. At most one of them is genuine. */
     public static final int RIVALS_MAX = 4;
 
-    /** Whole messages, or heads, that follow the same message. */
+    /** The maximum number of unfragmented messages or heads that follow the same message. */
     public static final int MESSAGES_MAX = 64;
 
     private final PacketFields<P> fields;
     private final int fragmentsMax;
-    // Looked up, never iterated.
+    // This map is never iterated.
     private final Map<Bytes, List<CacheEntry<P>>> lists = new HashMap<>();
 
-    /** @param fragmentsMax fragments with a higher index are not kept */
+    /**
+     * Creates an empty index.
+     *
+     * @param fragmentsMax the highest fragment index that is indexed
+     */
     Followers(PacketFields<P> fields, int fragmentsMax) {
         this.fields = fields;
         this.fragmentsMax = fragmentsMax;
@@ -61,12 +65,15 @@ public final class Followers<P> {
         }
     }
 
-    /** By position: messages and heads first, then fragments; of one position the oldest first. */
+    /**
+     * Returns the successors of a packet by position, with messages and heads before fragments, and the oldest first
+     * within a position.
+     */
     List<P> of(Bytes previousId) {
         return packets(lists.getOrDefault(previousId, List.of()));
     }
 
-    /** Those that claim to be the fragment {@code index} (1…) of a head, the oldest first. */
+    /** Returns the packets that claim to be fragment {@code index} (1…) of a head, oldest first. */
     List<P> of(Bytes headId, int index) {
         List<CacheEntry<P>> list = lists.getOrDefault(headId, List.of());
         return packets(list.subList(firstAfter(list, index, -1), firstAfter(list, index, Long.MAX_VALUE)));
@@ -84,7 +91,7 @@ public final class Followers<P> {
         return Math.max(fields.index(packet), 0);
     }
 
-    /** The place of the first entry that comes after (position, order). */
+    /** Returns the index of the first entry that sorts after (position, order). */
     private int firstAfter(List<CacheEntry<P>> list, int position, long order) {
         int low = 0;
         int high = list.size();

@@ -1,55 +1,63 @@
 package dev.starling.srp.cache;
 
 /**
- * How long a PUBLISH lives (docs/protocol/srp.md §4). The frame has no time of origin, but a packet's id does not cover
- * its ttl: each Starling peer that hands a packet over writes what is left into it, so that all copies end together,
- * however often the packet changes hands.
+ * Computes the lifetime of a PUBLISH packet (docs/protocol/srp.md §4). The frame has no creation time, but the packet
+ * id does not cover the ttl. Each Starling peer that passes on a cached packet therefore writes the remaining lifetime
+ * into the ttl, so that all copies expire together, however often the packet is passed on.
  */
 public final class Lifetime {
-    /** In place of a ttl: the time is up. */
+    /** The value that replaces a ttl once the lifetime has ended. */
     static final long OVER = -1;
 
     /** The ttl of a packet whose publisher has set none: 6 h. */
     public static final long DEFAULT_MS = 21_600_000;
 
-    /** How long the members of a group keep a message whose publisher has set no ttl of its own: 12 h. */
+    /** The time for which group members cache a message whose publisher has set no ttl: 12 h. */
     public static final long MAX_MS = 2 * DEFAULT_MS;
 
-    /** The longest life that a publisher can ask for: 7 days. */
+    /** The longest lifetime that a publisher can request: 7 days. */
     public static final long LONGEST_MS = 14 * MAX_MS;
 
-    /** Peers outside of a packet's group keep it for 6 h at most, unless more than 12 h were asked for. */
+    /**
+     * The maximum time for which peers outside a packet's group cache it, unless more than 12 h were requested: 6 h.
+     */
     static final long FOREIGN_MAX_MS = DEFAULT_MS;
 
     private static final long MS = 1_000_000L;
     private static final long SECOND_MS = 1000;
 
     /**
-     * From here on a ttl in a stored packet is a moment: seconds since 1970. No life is that long in milliseconds, and
-     * an earlier version reads it as the longest one.
+     * The value from which the ttl of a stored packet is an absolute time in seconds since 1970. No lifetime in
+     * milliseconds is this large, and an earlier version reads it as the maximum lifetime.
      */
     private static final long MOMENT_MIN = 1_000_000_000;
 
     private Lifetime() {}
 
-    /** What a packet's ttl grants, nanoseconds. The default says that its publisher has set none, and so do 0 and what nobody can ask for. */
+    /**
+     * Returns the lifetime for a ttl in nanoseconds. The default value, 0 and values above the maximum all mean that
+     * the publisher has set no ttl.
+     */
     public static long ns(long ttlMs) {
         return (ttlMs <= 0 || ttlMs == DEFAULT_MS || ttlMs > LONGEST_MS ? MAX_MS : ttlMs) * MS;
     }
 
-    /** The ttl with which a packet is published: up to 6 h and beyond 12 h what was asked for, else the default. */
+    /**
+     * Returns the ttl with which a packet is published: the requested one if it is below 6 h or above 12 h (up to 7
+     * days), and otherwise the default.
+     */
     public static long granted(long askedMs) {
         return askedMs <= 0 || (askedMs >= DEFAULT_MS && askedMs <= MAX_MS)
                 ? DEFAULT_MS
                 : Math.min(askedMs, LONGEST_MS);
     }
 
-    /** By how much a packet outlives those with the default. */
+    /** Returns by how much a packet's lifetime exceeds the default lifetime. */
     public static long beyondUsualNs(long ttlMs) {
         return Math.max(0, ns(ttlMs) - MAX_MS * MS);
     }
 
-    /** The ttl of a packet that has so much less to live, or {@link #OVER}. */
+    /** Returns the ttl that remains after the given age, or {@link #OVER}. */
     public static long aged(long ttlMs, long ageNs) {
         return ageNs < MS ? ttlMs : left((ns(ttlMs) - ageNs) / MS);
     }
@@ -58,17 +66,20 @@ public final class Lifetime {
         if (leftMs <= 0) {
             return OVER;
         }
-        // By chance the rest may look like the default, which would begin anew.
+        // The remainder must not equal the default value, which would restart the lifetime.
         return leftMs == DEFAULT_MS ? leftMs - 1 : Math.min(leftMs, LONGEST_MS);
     }
 
-    /** The ttl with which a state folder keeps a packet: the moment at which it ends. */
+    /** Returns the ttl field for a packet in the state folder, which is its absolute expiry time. */
     public static long stored(long ttlMs, long epochMs) {
         long endS = (epochMs + ns(ttlMs) / MS) / SECOND_MS;
         return endS < MOMENT_MIN || endS > 0xffff_ffffL ? ttlMs : endS;
     }
 
-    /** What is left of a stored packet's life, or {@link #OVER}. One without a moment begins anew. */
+    /**
+     * Returns the remaining ttl of a stored packet, or {@link #OVER}. A packet without an absolute expiry time restarts
+     * its lifetime.
+     */
     public static long restored(long ttlMs, long epochMs) {
         return ttlMs < MOMENT_MIN ? ttlMs : left(ttlMs * SECOND_MS - epochMs);
     }

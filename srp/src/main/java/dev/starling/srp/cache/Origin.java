@@ -4,9 +4,9 @@ import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a packet came here.
+ * The source of a received packet.
  *
- * @param from the endpoint it came from; null for one of our own making or from the last life
- * @param live whether it is spreading now, and not an answer to a question of ours
+ * @param from the endpoint that sent it, or null for a local or restored packet
+ * @param live whether it is currently spreading by multicast, rather than responding to a request of this peer
  */
 public record Origin(@Nullable Endpoint from, boolean live) {}

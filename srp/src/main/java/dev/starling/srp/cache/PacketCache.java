@@ -19,68 +19,70 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packets that a peer keeps for others and for itself (docs/protocol/srp.md §8). The caller has verified the packet's id.
+ * The cache of PUBLISH packets that a peer stores for itself and for others (docs/protocol/srp.md §8). The caller must
+ * have verified each packet's id.
  *
- * <p>Bounded by the real size of the encoded packets; only very small ones are charged more, for what keeping them costs.
- * When there is no room the foreign packets go first and those of own groups last, the oldest first among equals, and
- * no cluster or sender displaces others by more than a share: see {@link CacheShares}. A foreign packet never displaces an own one.
+ * <p>The cache is bounded by the encoded size of its packets; very small packets are charged a minimum for their
+ * overhead. When it is full, foreign packets are evicted before those of joined groups, oldest first, and no cluster or
+ * sender displaces more than its quota (see {@link CacheShares}). A foreign packet never displaces an own packet.
  *
- * <p>A packet lives for its ttl, without one twelve hours, at most six outside of own groups unless it is longer than twelve, less a random part of up to a
- * quarter: copies that were inserted everywhere in the same second do not all expire in the same second (§19). What is
- * handed on has only what is left of the ttl: see {@link Lifetime}.
+ * <p>A packet lives for its ttl, or for twelve hours without one. Outside joined groups it lives at most six hours,
+ * unless its ttl exceeds twelve. A random amount of up to a quarter is subtracted, so that copies inserted at the same
+ * time do not all expire at once (§4). A packet that is passed on carries only its remaining ttl (see
+ * {@link Lifetime}).
  *
- * <p>Own publications are kept longest, up to a quarter of the room: a peer that publishes into a long history would
- * otherwise lose its message to that history before anybody else has it.
+ * <p>Local publications are evicted last, up to a quarter of the capacity. Otherwise a peer that publishes while it
+ * downloads a long history would lose its message before any other peer has it.
  *
- * @param <P> packets
+ * @param <P> the packet type
  */
 public final class PacketCache<P> {
-    /** What a packet takes of the room at least, bytes: about what its objects take beside the payload. */
+    /** The minimum charge of a packet in bytes, which is about the overhead of its objects. */
     public static final int CHARGE_MIN = 512;
 
-    /** Own publications that go last take this part of the room at most. */
+    /** The divisor of the capacity that limits the local publications that are evicted last. */
     private static final int PUBLISHED_SHARE = 4;
 
     private static final long MS = 1_000_000L;
     private static final Outcome DUPLICATE = new Outcome.Duplicate();
     private static final Outcome INSERTED = new Outcome.Inserted(List.of());
 
-    /** What became of a packet that was to be inserted. */
+    /** The result of an insertion. */
     public sealed interface Outcome {
         /**
-         * It is in the cache now.
+         * The packet was inserted.
          *
-         * @param evicted the ids of the packets that had to go for it
+         * @param evicted the ids of the packets that were evicted for it
          */
         record Inserted(List<Bytes> evicted) implements Outcome {}
 
-        /** It was in the cache already; nothing changed. */
+        /** The packet was already cached, and nothing changed. */
         record Duplicate() implements Outcome {}
 
-        /** It is not taken; nothing changed. */
+        /** The packet was refused, and nothing changed. */
         record Refused(Refusal reason) implements Outcome {}
     }
 
-    /** Why a packet is not taken. */
+    /** The reason why a packet is refused. */
     public enum Refusal {
         /** Only PUBLISH packets are cached. */
         NOT_PUBLISH,
-        /** Its id has not 32 bytes. */
+        /** The packet id does not have 32 bytes. */
         BAD_ID,
-        /** It is larger than the whole cache. */
+        /** The packet is larger than the whole cache. */
         TOO_LARGE,
-        /** It is foreign, and packets of own groups leave no room for it. */
+        /** The packet is foreign, and packets of joined groups fill the cache. */
         NO_ROOM
     }
 
     /**
-     * How much is kept, and of whom.
+     * The capacity and quotas of a cache.
      *
-     * @param bytes of encoded packets
-     * @param foreignClusterShare divisor: when the cache is full, one cluster that we have not joined may hold 1/n of it
-     * @param senderShare divisor: the same for one sender of foreign packets
-     * @param fragments of one message
-     * @param messageBytes of the largest message with all its packets
+     * @param bytes the capacity in bytes of encoded packets
+     * @param foreignClusterShare a divisor n: a cluster that is not joined may hold 1/n of a full cache
+     * @param senderShare the corresponding divisor for one sender of foreign packets
+     * @param fragments the maximum number of fragments per message
+     * @param messageBytes the size of the largest message, including all its packets
      */
     public record Limits(long bytes, int foreignClusterShare, int senderShare, int fragments, long messageBytes) {}
 
@@ -88,7 +90,7 @@ public final class PacketCache<P> {
     private final long capacity;
     private final Map<Bytes, CacheEntry<P>> byId = new LinkedHashMap<>();
     private final CacheList<P> own = new CacheList<>(CacheList.Slot.AGE);
-    /** The youngest own publications. */
+    /** The most recent local publications. */
     private final CacheList<P> published = new CacheList<>(CacheList.Slot.AGE);
 
     private final CacheShares<P> foreign;
@@ -100,7 +102,7 @@ public final class PacketCache<P> {
     private long bytes;
     private long inserted;
 
-    /** An empty cache. */
+    /** Creates an empty cache. */
     public PacketCache(PacketFields<P> fields, Limits limits) {
         this.fields = fields;
         capacity = limits.bytes();
@@ -109,18 +111,20 @@ public final class PacketCache<P> {
         followers = new Followers<>(fields, limits.fragments());
     }
 
-    /** The room of one sender: where a cluster may hold a whole message of the largest size, its sender may bring it. */
+    /**
+     * Returns the quota of one sender. If a cluster's quota can hold a message of the maximum size, so can a sender's.
+     */
     private static long senderShare(Limits limits, long clusterShare) {
         long share = limits.bytes() / limits.senderShare();
         return limits.messageBytes() <= clusterShare ? Math.max(share, limits.messageBytes()) : share;
     }
 
     /**
-     * Takes in a packet if it is new, and evicts what has to go for it.
+     * Inserts a packet if it is new, evicting others as necessary.
      *
-     * @param ownCluster whether it belongs to a group that we have joined
-     * @param sender the address that handed it over; null for own publications and restored packets
-     * @param random for the jitter of its expiry
+     * @param ownCluster whether the packet belongs to a joined group
+     * @param sender the address that sent it, or null for a local publication or a restored packet
+     * @param random the source of the expiry jitter
      */
     public Outcome insert(
             P packet, long nowNs, boolean ownCluster, @Nullable IpAddress sender, RandomGenerator random) {
@@ -167,7 +171,7 @@ public final class PacketCache<P> {
             victim = victim == null ? own.first() : victim;
             victim = victim == null ? published.first() : victim;
             if (victim == null) {
-                throw new IllegalStateException("room is taken, but by nobody");
+                throw new IllegalStateException("the cache is full but has no packet to evict");
             }
             drop(victim);
             evicted.add(fields.packetId(victim.packet));
@@ -175,7 +179,7 @@ public final class PacketCache<P> {
         return evicted;
     }
 
-    /** The last quarter is drawn. */
+    /** Returns a lifetime that ends at a random point within the last quarter of the full one. */
     private static long lifetimeNs(long ttlMs, boolean ownCluster, RandomGenerator random) {
         long full = fullNs(ttlMs, ownCluster);
         return full - random.nextLong(full / 4 + 1);
@@ -224,7 +228,7 @@ public final class PacketCache<P> {
         bytes -= entry.size;
     }
 
-    /** Takes a packet out, as when a fragment proves wrong; null when it is not there. */
+    /** Removes and returns a packet, for example a fragment that proved invalid. Returns null if it is not cached. */
     @Nullable
     public P remove(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
@@ -235,7 +239,7 @@ public final class PacketCache<P> {
         return entry.packet;
     }
 
-    /** Keeps a cached packet, which this peer has just published, longer than all others. */
+    /** Marks a cached packet that this peer has just published, so that it is evicted after all others. */
     public void markPublished(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
         if (entry == null || !entry.own || entry.published) {
@@ -255,7 +259,10 @@ public final class PacketCache<P> {
         }
     }
 
-    /** A packet as it may be handed to others, with what is left of its life; null when it is not there or over. */
+    /**
+     * Returns a packet for sending to other peers, with its remaining ttl. Returns null if it is not cached or has
+     * expired.
+     */
     @Nullable
     public P handover(Bytes packetId, long nowNs) {
         CacheEntry<P> entry = byId.get(packetId);
@@ -266,7 +273,7 @@ public final class PacketCache<P> {
         return fields.left(entry.packet, Lifetime.aged(fields.ttlMs(entry.packet), nowNs - entry.insertedNs));
     }
 
-    /** Packets that came before others have lower numbers; −1 for one that is not there. */
+    /** Returns a packet's insertion number, which is lower for older packets, or −1 if it is not cached. */
     public long age(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
         return entry == null ? -1 : entry.order();
@@ -283,32 +290,32 @@ public final class PacketCache<P> {
     }
 
     /**
-     * Packets that name this one as their predecessor: messages and heads first, then fragments by index; of the same
-     * kind the oldest first. Bounded; see {@link Followers}.
+     * Returns the packets that name this one as their predecessor: messages and heads first, then fragments by index,
+     * and the oldest first among equals. The result is bounded (see {@link Followers}).
      */
     public List<P> followers(Bytes previousId) {
         return followers.of(previousId);
     }
 
-    /** Packets that claim to be fragment {@code index} (1…) of a head, the oldest first, at most four. */
+    /** Returns at most four packets that claim to be fragment {@code index} (1…) of a head, oldest first. */
     public List<P> fragments(Bytes headId, int index) {
         return followers.of(headId, index);
     }
 
-    /** A group has been joined: its packets are kept longer, and longer than others' from now on. */
+    /** Reclassifies the packets of a newly joined group as own, which extends their lifetime and eviction priority. */
     public void markOwn(Bytes clusterId, Bytes subclusterId) {
         reclassify(clusterId, subclusterId, true);
     }
 
-    /** A group has been left: its packets are as foreign as any. */
+    /** Reclassifies the packets of a group that was left as foreign. */
     public void markForeign(Bytes clusterId, Bytes subclusterId) {
         reclassify(clusterId, subclusterId, false);
     }
 
     /**
-     * These packets are as foreign as any from now on, but for what this peer has published lately.
+     * Reclassifies the matching packets as foreign, except recent local publications.
      *
-     * @param sparedBytes so much of the youngest stays as it is
+     * @param sparedBytes the amount of the youngest matching packets that remains own
      */
     public void markForeign(Predicate<P> which, long sparedBytes) {
         Predicate<CacheEntry<P>> meant = entry -> entry.own && !entry.published && which.test(entry.packet);
@@ -329,7 +336,7 @@ public final class PacketCache<P> {
                 toOwn);
     }
 
-    /** Rare, so everything is put into the lists anew, in the order of insertion. */
+    /** Rebuilds all lists in insertion order, which is acceptable because reclassification is rare. */
     private void reclassify(Predicate<CacheEntry<P>> which, boolean toOwn) {
         own.clear();
         published.clear();
@@ -347,9 +354,9 @@ public final class PacketCache<P> {
     }
 
     /**
-     * Removes packets whose time here is over, at most {@code max}, the longest over first.
+     * Removes at most {@code max} packets that have expired in this cache, earliest first.
      *
-     * @return them with what is left of their lives elsewhere, at least a millisecond
+     * @return the packets with the ttl that remains for other peers, at least one millisecond
      */
     public List<P> expire(long nowNs, int max) {
         List<P> expired = new ArrayList<>();
@@ -365,27 +372,27 @@ public final class PacketCache<P> {
         return expired;
     }
 
-    /** When the next packet expires, or {@link dev.starling.core.Env#NEVER}. */
+    /** Returns the time at which the next packet expires, or {@link dev.starling.core.Env#NEVER}. */
     public long nextExpiryNs() {
         return expiry.nextNs();
     }
 
-    /** What is held under a prefix of packet ids (§8). */
+    /** Returns the summary of the packets under an id prefix (§8). */
     public CacheSummary summary(String prefix) {
         return ids.summary(prefix);
     }
 
-    /** The ids under a prefix, ascending, at most {@code max}. */
+    /** Returns at most {@code max} ids under a prefix, in ascending order. */
     public List<Bytes> under(String prefix, int max) {
         return ids.under(prefix, max);
     }
 
-    /** All ids, the oldest first; a view. */
+    /** Returns an unmodifiable view of all ids, oldest first. */
     public Collection<Bytes> ids() {
         return Collections.unmodifiableCollection(byId.keySet());
     }
 
-    /** The ids of the packets that nobody has handed over. */
+    /** Returns the ids of the locally published and the restored packets. */
     public List<Bytes> ownAndRestored() {
         List<Bytes> found = new ArrayList<>();
         byId.forEach((id, entry) -> {
@@ -396,17 +403,17 @@ public final class PacketCache<P> {
         return found;
     }
 
-    /** What tells which ids differ from those of another cache; holds until this one changes. */
+    /** Returns a sketch for finding the ids that differ from another cache. It is valid until this cache changes. */
     public Sketch sketch(long salt) {
         return new Sketch(row, salt);
     }
 
-    /** What tells how many ids differ from those of another cache. */
+    /** Returns the estimator for the number of ids that differ from another cache. */
     public Tally tally() {
         return tally;
     }
 
-    /** Notes that a cached packet was spreading when it came. */
+    /** Records that a cached packet arrived by multicast. */
     public void markSpreading(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
         if (entry != null) {
@@ -414,28 +421,28 @@ public final class PacketCache<P> {
         }
     }
 
-    /** How long ago a packet came that was spreading then; {@link Long#MAX_VALUE} for any other. */
+    /** Returns the time since a packet arrived by multicast, or {@link Long#MAX_VALUE} for any other packet. */
     public long spreadingForNs(Bytes packetId, long nowNs) {
         CacheEntry<P> entry = byId.get(packetId);
         return entry == null || !entry.spreading ? Long.MAX_VALUE : nowNs - entry.insertedNs;
     }
 
-    /** The hash of the summary of everything, as pings carry it. */
+    /** Returns the hash of the root summary, which pings carry. */
     public Bytes hash() {
         return ids.hash();
     }
 
-    /** How many packets there are. */
+    /** Returns the number of cached packets. */
     public int packets() {
         return byId.size();
     }
 
-    /** Their encoded size. */
+    /** Returns the encoded size of the cached packets in bytes. */
     public long bytes() {
         return bytes;
     }
 
-    /** The encoded size of packets of a cluster that we have not joined, small ones as charged. */
+    /** Returns the total charge of the foreign packets of a cluster in bytes. */
     public long foreignBytes(Bytes clusterId) {
         return foreign.chargedTo(clusterId);
     }

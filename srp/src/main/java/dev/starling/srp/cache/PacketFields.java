@@ -4,35 +4,35 @@ import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cache reads of a packet, so that it need not know what packets are.
+ * Gives the cache access to the fields of a packet, so that it does not depend on the packet type.
  *
- * @param <P> packets, which do not change
+ * @param <P> the packet type, which must be immutable
  */
 public interface PacketFields<P> {
     Bytes packetId(P packet);
 
-    /** The packet or head that it follows; zero for none. */
+    /** Returns the id of the preceding packet or head, or zero if there is no predecessor. */
     Bytes previousId(P packet);
 
     Bytes clusterId(P packet);
 
     Bytes subclusterId(P packet);
 
-    /** Its place in a message: from 1 on for fragments. */
+    /** Returns the packet's index in its message. Fragments start at 1. */
     int index(P packet);
 
     long ttlMs(P packet);
 
-    /** The same packet with another ttl. */
+    /** Returns a copy of the packet with the given ttl. */
     P withTtlMs(P packet, long ttlMs);
 
-    /** The size of its datagram, bytes. */
+    /** Returns the size of the packet's datagram in bytes. */
     int bytes(P packet);
 
-    /** Whether it is of the kind that is kept for others. */
+    /** Returns whether the packet is a PUBLISH, the only type that is cached. */
     boolean isPublish(P packet);
 
-    /** The packet with what is left of its life; null for {@link Lifetime#OVER}. */
+    /** Returns the packet with the given remaining ttl, or null for {@link Lifetime#OVER}. */
     default @Nullable P left(P packet, long ttlMs) {
         if (ttlMs == ttlMs(packet)) {
             return packet;

@@ -1,11 +1,12 @@
 /**
- * The packets that a peer keeps for others and for itself, and for how long (docs/protocol/srp.md §4 and §8). What packets are, it
- * learns from {@link dev.starling.srp.cache.PacketFields}.
+ * The packet cache of a peer and the lifetimes of its packets (docs/protocol/srp.md §4 and §8). Packets of joined
+ * groups are called <em>own</em>, and all others <em>foreign</em>. The cache accesses packets only through
+ * {@link dev.starling.srp.cache.PacketFields}.
  *
  * <pre>
  *   PacketCache ─┬─ by id, by expiry ({@link dev.starling.srp.cache.Lifetime}), as a summary
- *                ├─ Followers    by what a packet follows: fragments and answers
- *                └─ CacheShares  who gives way when it is full
+ *                ├─ SuccessorIndex   by predecessor: fragments and replies
+ *                └─ CacheQuotas      selects the packet to evict
  * </pre>
  */
 @NullMarked

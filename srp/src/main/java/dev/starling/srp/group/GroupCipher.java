@@ -11,11 +11,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of one group (docs/protocol/srp.md §12): a sealed box to the group's own key, signed by that key,
- * in another such box. It proves membership, not authorship: every member holds the one key.
+ * The encryption of an ordinary group (docs/protocol/srp.md §12). A message is put in a sealed box to the group's own
+ * key, signed with that key, and put in a second sealed box. This proves membership but not authorship, because every
+ * member holds the same key.
  */
 public final class GroupCipher {
-    /** How many bytes sealing adds: two boxes and a signature. */
+    /** The number of bytes that encryption adds, for two boxes and a signature. */
     public static final int OVERHEAD = 2 * SealedBox.OVERHEAD + 64;
 
     private static final int SIGNATURE_BYTES = 64;
@@ -26,10 +27,10 @@ public final class GroupCipher {
     private final byte[] boxKey;
 
     /**
-     * Derives the group's other keys, which takes a while.
+     * Derives the group's signing and encryption keys, which is slow.
      *
-     * @param sharedKey what its members have in common: the seed of its Ed25519 key
-     * @param publicKey that key's public half, its id
+     * @param sharedKey the members' shared secret, which is the seed of the group's Ed25519 key
+     * @param publicKey the public half of that key, which is the group's id
      */
     public GroupCipher(Bytes sharedKey, Bytes publicKey) {
         signer = Identity.ofSeed(sharedKey);
@@ -38,7 +39,10 @@ public final class GroupCipher {
         boxKey = X25519.publicKey(boxSecret);
     }
 
-    /** {@code plain} for the members of the group; draws two ephemeral keys from {@code random}, the inner one first. */
+    /**
+     * Encrypts {@code plain} for the members of the group. It draws two ephemeral keys from {@code random}, the inner
+     * one first.
+     */
     public byte[] seal(byte[] plain, RandomGenerator random) {
         byte[] inner = SealedBox.seal(plain, boxKey, random);
         byte[] signature = signer.sign(inner);
@@ -47,7 +51,7 @@ public final class GroupCipher {
         return SealedBox.seal(signed, boxKey, random);
     }
 
-    /** What was sealed; null when it was not for this group, not by a member, or was altered. */
+    /** Decrypts a message. Returns null if it is for another group, is not from a member, or was altered. */
     public byte @Nullable [] open(byte[] sealed) {
         byte[] signed = SealedBox.open(sealed, boxKey, boxSecret);
         if (signed == null || signed.length <= SIGNATURE_BYTES) {
@@ -55,8 +59,8 @@ public final class GroupCipher {
         }
         byte[] signature = Arrays.copyOf(signed, SIGNATURE_BYTES);
         byte[] inner = Arrays.copyOfRange(signed, SIGNATURE_BYTES, signed.length);
-        // Every member has the key, and Ed25519 signs alike each time: making the signature takes a third of checking
-        // it.
+        // Ed25519 is deterministic and every member has the key, so re-sign first: signing takes a third as long as
+        // verifying.
         boolean byMember =
                 MessageDigest.isEqual(signer.sign(inner), signature) || Ed25519.verify(signingKey, inner, signature);
         return byMember ? SealedBox.open(inner, boxKey, boxSecret) : null;

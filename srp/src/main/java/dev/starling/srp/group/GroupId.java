@@ -3,11 +3,11 @@ package dev.starling.srp.group;
 import dev.starling.core.Bytes;
 
 /**
- * A group as packets name it: the application's id, and that of the secret. Two applications may use the same secret;
- * theirs are two groups all the same (docs/protocol/srp.md §12).
+ * The id of a group in packets: the application's cluster id and the subcluster id derived from the secret. Two
+ * applications that use the same secret still form two groups (docs/protocol/srp.md §12).
  */
 public record GroupId(Bytes clusterId, Bytes subclusterId) implements Comparable<GroupId> {
-    /** Whether both ids are there. */
+    /** Returns whether both ids are set. */
     public boolean isWhole() {
         return !clusterId.isZero() && !subclusterId.isZero();
     }

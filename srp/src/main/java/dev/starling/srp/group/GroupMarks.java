@@ -4,16 +4,16 @@ import dev.starling.core.Bytes;
 import java.util.Collection;
 
 /**
- * Which groups a peer is in, in 32 bytes: a Bloom filter, eight bits a group. Pings and pongs between new peers carry it in
- * usr3, which the reference ignores, so that a peer that has left is known to have left. A peer that knows a group's ids can ask
- * for it; the marks of sixteen groups name a seventeenth by mistake in less than one case in a thousand.
+ * A 32-byte Bloom filter of a peer's groups, with eight bits per group. Pings and pongs between Starling peers carry it
+ * in usr3, which the reference implementation ignores, so that peers notice when a member leaves. A peer that knows a
+ * group's ids can test for it. With sixteen groups, the false positive rate is below one in a thousand.
  */
 public final class GroupMarks {
-    /** In place of the marks where a datagram has to be small: they follow. */
+    /** The placeholder for a datagram that must be small. It means that the filter follows later. */
     public static final Bytes LATER = Bytes.of((byte) 2);
 
     private static final int LENGTH = 32;
-    /** The first byte is never zero: a peer without groups says so, and does not leave the field unset. */
+    /** The first byte, which is never zero, so that an empty filter differs from an unset field. */
     private static final byte FIRST = 1;
 
     private static final int BITS = 8 * (LENGTH - 1);
@@ -33,12 +33,12 @@ public final class GroupMarks {
         return Bytes.wrap(marks);
     }
 
-    /** Whether a field holds marks at all. */
+    /** Returns whether a field holds a filter. */
     public static boolean are(Bytes field) {
         return field.length() == LENGTH && field.at(0) == FIRST;
     }
 
-    /** Whether these marks hold those of a group. */
+    /** Returns whether the filter contains a group. */
     public static boolean hold(Bytes marks, GroupId group) {
         for (int i = 0; i < BITS_PER_GROUP; i++) {
             int bit = bit(group, i);
@@ -49,7 +49,10 @@ public final class GroupMarks {
         return true;
     }
 
-    /** Both ids are hashes or keys already: their own bytes are as good as a hash of them. */
+    /**
+     * Returns the position of one of a group's bits. Both ids are already hashes or keys, so their bytes need no
+     * further hashing.
+     */
     private static int bit(GroupId group, int number) {
         return Math.floorMod(word(group.clusterId(), number) + 31 * word(group.subclusterId(), number), BITS);
     }

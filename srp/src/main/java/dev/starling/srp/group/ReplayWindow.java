@@ -5,16 +5,20 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Lets each letter of a strict group through once (docs/protocol/srp.md §19). The latest letters are remembered one by one. Of an earlier one only
- * its end stays, as a floor for its author's letters with as long a life: so a flood of others' letters opens nothing to a replay.
+ * The replay protection of a strict group, which admits each message once (docs/protocol/srp.md §19). Recent messages
+ * are remembered individually. For an older message only its expiry time remains, as a floor for the messages with the
+ * same author and lifetime. A flood of other authors' messages therefore does not enable a replay.
  */
 public final class ReplayWindow {
     private static final int LETTERS_MAX = 16_384;
     private static final int FLOORS_MAX = 16_384;
-    /** Clocks differ. */
+    /** The tolerated clock skew. */
     private static final long SLACK_MS = 300_000;
 
-    /** Letters with different lives do not end in the order in which they were written. */
+    /**
+     * The key of a floor. Messages with different lifetimes do not expire in the order in which they were written, so
+     * each lifetime has its own floor.
+     */
     private record Row(Bytes author, long lifeMs) {}
 
     private record Ending(Row row, long endsMs) {}
@@ -24,12 +28,12 @@ public final class ReplayWindow {
     private final SequencedMap<Bytes, Ending> letters = new LinkedHashMap<>();
     private final SequencedMap<Row, Long> floors = new LinkedHashMap<>();
 
-    /** Whether the letter's time is over. */
+    /** Returns whether the message has expired. */
     public static boolean isOver(StrictSeal.Letter letter, long nowMs) {
         return letter.endsMs() < nowMs - SLACK_MS;
     }
 
-    /** Whether the letter has not been let through before; it has been from now on. */
+    /** Records a message, and returns whether it had not been admitted before. */
     public boolean admit(StrictSeal.Signed signed) {
         StrictSeal.Letter letter = signed.letter();
         Row row = new Row(signed.author(), letter.lifeMs());
@@ -42,7 +46,10 @@ public final class ReplayWindow {
         return true;
     }
 
-    /** The letter with this {@linkplain StrictSeal#name name} has been here before. Nobody has checked it, so it raises no floor. */
+    /**
+     * Marks the message with this {@linkplain StrictSeal#name key} as seen. Its signature is unverified, so it does not
+     * raise a floor.
+     */
     public void know(Bytes name) {
         letters.putIfAbsent(name, UNCHECKED);
         forgetOldest();

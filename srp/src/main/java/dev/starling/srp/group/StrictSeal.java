@@ -11,9 +11,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of a strict group (docs/protocol/srp.md §19): a secret box around the author's key, the author's signature and the
- * letter. The signature covers the group, the box's nonce and all of the letter, so that another member can neither change a byte nor make a
- * second message of it; outsiders see neither author nor event.
+ * The encryption of a strict group (docs/protocol/srp.md §19): a secret box that contains the author's key, the
+ * author's signature and the message. The signature covers the group, the box's nonce and the whole message, so another
+ * member can neither alter the message nor re-encrypt it as a new one. Non-members see neither the author nor the
+ * event.
  */
 public final class StrictSeal {
     private static final int KEY_BYTES = 32;
@@ -21,33 +22,38 @@ public final class StrictSeal {
     private static final int SIGNED_AT = KEY_BYTES + SIGNATURE_BYTES;
     private static final int PAYLOAD_AT = SIGNED_AT + 1 + Long.BYTES + Integer.BYTES + 2 * KEY_BYTES;
 
-    /** How many bytes sealing adds. */
+    /** The number of bytes that encryption adds. */
     public static final int OVERHEAD = SecretBox.OVERHEAD + PAYLOAD_AT;
 
     /**
-     * What an author says.
+     * The signed content of a message.
      *
-     * @param direct whether it is for one peer, and not for the group
-     * @param endsMs when it is no longer to be believed, milliseconds since 1970
-     * @param lifeMs how long before that it was written
-     * @param eventHash 32 bytes, all zero for none
-     * @param about the message that it follows, or the peer that a direct one is for; 32 bytes, all zero for none
+     * @param direct whether it is for one peer rather than for the group
+     * @param endsMs its expiry time in milliseconds since 1970
+     * @param lifeMs the time from its creation to its expiry
+     * @param eventHash the event hash of 32 bytes, all zero if there is no event
+     * @param about the id of the preceding message, or of the recipient of a direct message; 32 bytes, all zero if
+     *     there is no such id
      */
     public record Letter(boolean direct, long endsMs, int lifeMs, Bytes eventHash, Bytes about, Bytes payload) {}
 
-    /** @param nonce what tells it from the author's other letters */
+    /**
+     * A message with its verified author.
+     *
+     * @param nonce the value that distinguishes it from the author's other messages
+     */
     public record Signed(Bytes author, Bytes nonce, Letter letter) {}
 
     private final Bytes purpose;
     private final SecretBox box;
 
-    /** The seal of the group with these ids. */
+    /** Creates the cipher for a group. */
     public StrictSeal(Bytes sharedKey, GroupId group) {
         purpose = Bytes.concat(Bytes.utf8("starling srp letter"), group.clusterId(), group.subclusterId());
         box = new SecretBox(Hashes.hkdfSha256(sharedKey.shared(), purpose.shared(), SecretBox.KEY_BYTES));
     }
 
-    /** The id of the strict group of a secret: nothing connects it with that of the ordinary one. */
+    /** Derives the id of the strict group for a secret. It cannot be linked to the id of the ordinary group. */
     public static Bytes subclusterId(Bytes sharedKey) {
         return Bytes.wrap(Hashes.hkdfSha256(
                 sharedKey.shared(), Bytes.utf8("starling srp strict group").shared(), KEY_BYTES));
@@ -75,7 +81,10 @@ public final class StrictSeal {
         return Bytes.concat(purpose, Bytes.wrap(hash)).shared();
     }
 
-    /** Author and nonce as a letter of this group names them, unchecked; null for anything else. */
+    /**
+     * Returns the replay key of a message, which is its author and nonce, without verifying the signature. Returns null
+     * if the message is not of this group.
+     */
     public @Nullable Bytes name(Bytes sealed) {
         byte[] plain = box.open(sealed.shared());
         return plain == null || plain.length < PAYLOAD_AT
@@ -83,7 +92,7 @@ public final class StrictSeal {
                 : Bytes.concat(Bytes.of(plain, 0, KEY_BYTES), sealed.slice(0, SecretBox.NONCE_BYTES));
     }
 
-    /** Null when it is not of this group, or not as its author has signed it. */
+    /** Decrypts and verifies a message. Returns null if it is not of this group or its signature is invalid. */
     public @Nullable Signed open(Bytes sealed) {
         byte[] plain = box.open(sealed.shared());
         if (plain == null || plain.length < PAYLOAD_AT) {

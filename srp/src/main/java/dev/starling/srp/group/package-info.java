@@ -1,6 +1,6 @@
 /**
- * A group as packets show it (docs/protocol/srp.md §12 and §13): its two ids, the marks by which a peer tells its groups, what its
- * members encrypt for each other, and who has signed a message.
+ * Groups as they appear in packets (docs/protocol/srp.md §12 and §13): their two ids, the Bloom filter with which a
+ * peer announces its groups, the encryption among members, and message signatures.
  */
 @NullMarked
 package dev.starling.srp.group;

@@ -14,29 +14,36 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Public peers that can be reached without an introduction (docs/protocol/srp.md §21), in two tables as Heilman and others advise against eclipses
- * ("Eclipse Attacks on Bitcoin's Peer-to-Peer Network", 2015): <em>new</em> ones, of which we have only heard, and <em>tried</em> ones, which have answered when we
- * chose to ask. An address has one place, by a hash that others cannot compute. So saying it often gains nothing, a network reaches only an eighth of a table, and whoever
- * holds a place keeps it while it answers.
+ * The addresses of public peers that can be reached without an introduction (docs/protocol/srp.md §21). Two tables
+ * resist eclipse attacks, as Heilman et al. recommend ("Eclipse Attacks on Bitcoin's Peer-to-Peer Network", 2015):
+ * <em>new</em> addresses have only been reported, and <em>tried</em> addresses have responded to a probe that this peer
+ * initiated. A secret hash assigns each address a single slot. Repeating an address therefore gains nothing, one
+ * network can reach only an eighth of a table, and an address retains its slot while it responds.
  */
 public final class AddressBook {
-    /** The most tried addresses. */
+    /** The size of the tried table. */
     public static final int TRIED = 64;
 
     static final int NEW = 128;
 
-    /** Places that the addresses of one network have among the tried, and those that one network tells of among the new. */
+    /**
+     * The number of tried slots that one network can occupy. The next constant is the number of new slots that one
+     * source network can fill.
+     */
     static final int TRIED_A_NETWORK = TRIED / 8;
 
     static final int NEW_A_SOURCE = NEW / 8;
 
-    /** A tried address gives way after so many questions in a row without an answer, a new one after one. */
+    /**
+     * The number of consecutive unanswered probes after which a tried address can be replaced. A new address can be
+     * replaced after one.
+     */
     static final int FAILURES_MAX = 3;
 
     private static final long AGAIN_NS = 60_000_000_000L;
     private static final int DOUBLINGS_MAX = 4;
 
-    /** A peer, by its word or another's. */
+    /** A peer's id and endpoint, as reported by itself or by another peer. */
     public record Address(Bytes id, Endpoint at) {}
 
     private static final class Entry {
@@ -50,15 +57,19 @@ public final class AddressBook {
     }
 
     private final byte[] secret;
-    /** By place, the tried first. Iterated in an order that depends on these numbers alone. */
+    /** The entries by slot, with the tried table first. The iteration order depends only on the slot numbers. */
     private final Map<Integer, Entry> places = new HashMap<>(0);
 
-    /** @param secret the same in every life, so that what was kept finds its places again */
+    /**
+     * Creates an empty book.
+     *
+     * @param secret the hash key; it is the same in every run, so that persisted addresses return to their slots
+     */
     public AddressBook(byte[] secret) {
         this.secret = secret.clone();
     }
 
-    /** A peer at {@code source} has told of this address, or it is its own. */
+    /** Adds an address to the new table. The peer at {@code source} has reported it or owns it. */
     public void heard(Address address, Endpoint source) {
         if (placeOf(address.at()) >= 0) {
             return;
@@ -70,7 +81,10 @@ public final class AddressBook {
         }
     }
 
-    /** It has answered a question of our own choice, in this life or an earlier one. */
+    /**
+     * Moves an address to the tried table, because it has responded to a locally initiated probe in this or an earlier
+     * run.
+     */
     public void answered(Address address) {
         int before = placeOf(address.at());
         int place = place(network(address.at()), TRIED_A_NETWORK, address.at(), TRIED);
@@ -86,9 +100,10 @@ public final class AddressBook {
     }
 
     /**
-     * An address to ask, tried or new with the same chance; null when none is due. It counts as not answering until it has.
+     * Returns an address to probe, from the tried or new table with equal probability, or null if no address is due.
+     * The probe counts as failed until the address responds.
      *
-     * @param online whether anybody answers us: if not, silence says nothing about it
+     * @param online whether any peer is connected; if not, a missing response is not held against the address
      */
     public @Nullable Address draw(RandomGenerator random, Predicate<Address> wanted, boolean online, long nowNs) {
         List<Entry> tried = new ArrayList<>();
@@ -108,7 +123,7 @@ public final class AddressBook {
         return entry.address;
     }
 
-    /** The tried addresses. */
+    /** Returns the tried addresses. */
     public List<Address> tried() {
         List<Address> found = new ArrayList<>();
         places.forEach((place, entry) -> {
@@ -119,7 +134,7 @@ public final class AddressBook {
         return found;
     }
 
-    /** How many there are in both tables. */
+    /** Returns the number of addresses in both tables. */
     public int size() {
         return places.size();
     }
@@ -133,7 +148,7 @@ public final class AddressBook {
         return -1;
     }
 
-    /** The host picks one of the few places that the network has. */
+    /** Returns the slot of an address. The host selects one of the few slots that the network can reach. */
     private int place(long network, int reach, Endpoint at, int table) {
         return hash(table, network, hash(reach, network, host(at)) % reach) % table;
     }
@@ -147,13 +162,19 @@ public final class AddressBook {
         return ByteBuffer.wrap(Hashes.sha256(secret, text)).getInt() >>> 1;
     }
 
-    /** The /16, which takes more to get than a /24; of IPv6 the /32. Loopback and private addresses say nothing about who has them. */
+    /**
+     * Returns the network of an endpoint: its /16, which is harder to obtain than a /24, or its /32 for IPv6. A
+     * loopback or private address does not identify an owner, so each such host counts as its own network.
+     */
     private static long network(Endpoint at) {
         IpAddress ip = at.ip();
         return isNear(ip) ? host(at) : ip.v4() ? ip.low() >>> 16 : ip.high() >>> 32 << 32;
     }
 
-    /** Ports are free, so they make no other host. */
+    /**
+     * Returns the host of an endpoint. For a public address the port is ignored, because ports cost an attacker
+     * nothing.
+     */
     private static long host(Endpoint at) {
         IpAddress ip = at.ip();
         return isNear(ip) ? ip.low() << 16 | at.port() : ip.v4() ? ip.low() : ip.high();

@@ -12,14 +12,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who passes new packets to whom among Starling peers (docs/protocol/srp.md §9). Where senders draw three receivers, one peer in
- * seventeen is drawn by nobody. Here each receiver chooses its senders, its <em>feeders</em>: as many datagrams, and everybody gets
- * three of them.
+ * Selects the peers that forward new packets to this peer, and tracks the peers that have selected it
+ * (docs/protocol/srp.md §9). If senders draw three random receivers, one peer in seventeen is not drawn at all. Among
+ * Starling peers, each receiver therefore chooses its senders, called <em>feeders</em>. This takes the same number of
+ * datagrams, but every peer gets three copies.
  *
- * <p>Feeders are a uniform sample of the neighbours, whatever the order in which these came: were they the first ones, packets would flow from
- * old peers to new ones and never back. Indexed peers feed only those who have too few others. One packet a second is watched: a feeder
- * that does not bring it is asked whether it is there, and replaced when it fails again. Where feeders vanish, all three may be gone
- * before the next packet, and nothing would be watched: so for a while after one has, the others are asked whenever they are silent.
+ * <p>Feeders are a uniform sample of the neighbours, regardless of the order in which these connected. If they were the
+ * first neighbours, packets would flow only from old peers to new ones. Indexed peers feed only peers that have too few
+ * other feeders.
+ *
+ * <p>One packet per second is watched. A feeder that fails to deliver it is asked to confirm, and is replaced if it
+ * fails again. Under churn all three feeders may disappear between two packets, which leaves nothing to watch. So for a
+ * while after one has disappeared, the others are asked to confirm whenever they are silent.
  */
 public final class Feeds {
     private static final long MS = 1_000_000L;
@@ -27,7 +31,10 @@ public final class Feeds {
     private static final int ASKS_MAX = 3;
     private static final long WATCH_NS = 900 * MS;
     private static final int STRIKES_MAX = 2;
-    /** One that did not answer may not have been ready; one that answers and brings nothing is of no use for longer. */
+    /**
+     * The backoff for a feeder that did not respond, which may not have been ready. The next, longer one is for a
+     * feeder that responds but delivers nothing.
+     */
     private static final long SILENT_NS = 4000 * MS;
 
     private static final long USELESS_NS = 60_000 * MS;
@@ -37,22 +44,22 @@ public final class Feeds {
     private static final int FED_MAX = 64;
     private static final int FED_BY_INDEXED_MAX = 2048;
 
-    /** What feeds need of their peer. */
+    /** The services that feeder selection needs from its peer. */
     public interface Surroundings {
         long now();
 
         RandomGenerator random();
 
-        /** Whether the peer is connected and answers. */
+        /** Returns whether the peer is connected and responsive. */
         boolean alive(KnownPeer peer);
 
-        /** Tells a peer that it is a feeder of ours, or no longer. */
+        /** Asks a peer to start or stop being a feeder of this peer. */
         void ask(KnownPeer peer, boolean feeder);
 
-        /** A packet has been watched: so many feeders have not brought it. */
+        /** Reports how many feeders failed to deliver a watched packet. */
         void watched(int missing);
 
-        /** This one feeds us in place of one that has vanished, and may have what we missed meanwhile. */
+        /** Reports a feeder that replaces a lost one and may hold packets that were missed in the meantime. */
         void steppedIn(KnownPeer peer);
     }
 
@@ -62,7 +69,7 @@ public final class Feeds {
         boolean everAgreed;
         int asks;
         long againNs;
-        /** Whether the packet that is watched is expected from it, and has not come. */
+        /** Whether the watched packet is expected from this feeder and has not arrived. */
         boolean owes;
 
         int strikes;
@@ -78,7 +85,10 @@ public final class Feeds {
     private final boolean indexed;
     private final List<Feeder> feeders = new ArrayList<>(0);
     private final SequencedSet<KnownPeer> fed = new LinkedHashSet<>(0);
-    /** One more, who has brought a packet before the feeders: it may be the only way from another part of the network. */
+    /**
+     * An additional feeder that delivered a packet before the regular ones. It may be the only link to another part of
+     * the network.
+     */
     private @Nullable KnownPeer guest;
 
     private long guestUntilNs;
@@ -88,8 +98,11 @@ public final class Feeds {
     private long nextNs = Env.NEVER;
 
     /**
-     * @param wanted how many feeders; with 0 this peer feeds nobody, and takes packets from whoever draws it
-     * @param indexed whether this peer is: then as many indexed peers feed it besides
+     * Creates the selector.
+     *
+     * @param wanted the number of feeders; with 0, this peer feeds no peer and receives packets only by random
+     *     forwarding
+     * @param indexed whether this peer is indexed, in which case it also selects as many indexed feeders
      */
     public Feeds(PeerTable peers, Surroundings around, int wanted, boolean indexed) {
         this.peers = peers;
@@ -98,17 +111,17 @@ public final class Feeds {
         this.indexed = indexed;
     }
 
-    /** Whether this peer chooses feeders. */
+    /** Returns whether this peer chooses feeders. */
     public boolean chooses() {
         return wanted > 0;
     }
 
-    /** Those who have chosen this peer. */
+    /** Returns the peers that have chosen this peer as a feeder. */
     public Iterable<KnownPeer> fed() {
         return fed;
     }
 
-    /** A peer says whether we are one of its feeders; returns whether we are. */
+    /** Handles a peer's request to start or stop feeding it, and returns whether this peer now feeds it. */
     public boolean feed(KnownPeer peer, boolean on) {
         if (!on) {
             fed.remove(peer);
@@ -131,7 +144,7 @@ public final class Feeds {
         return null;
     }
 
-    /** A peer says that it feeds us. */
+    /** Handles a peer's confirmation that it feeds this peer. */
     public void agreed(KnownPeer peer) {
         Feeder feeder = find(peer);
         if (feeder != null && !feeder.agreed) {
@@ -144,7 +157,7 @@ public final class Feeds {
         }
     }
 
-    /** Whether so many feeders bring each packet that their silence tells when something is wrong. */
+    /** Returns whether enough independent feeders deliver each packet that a missing copy indicates a problem. */
     public boolean areEnough() {
         int independent = 0;
         for (Feeder feeder : feeders) {
@@ -153,7 +166,10 @@ public final class Feeds {
         return independent >= 2;
     }
 
-    /** A new neighbour takes the place of a feeder with the chance that it would have had from the start, where each network has the same. */
+    /**
+     * Handles a new neighbour. By reservoir sampling, it replaces a feeder with the probability that it would have had
+     * from the start, with equal weight for each network.
+     */
     public void connected(KnownPeer peer) {
         if (chooses() && !peer.indexed && fits(peer) && count(false) >= wanted) {
             int crowd = peer.network == null ? 1 : peer.network.peers;
@@ -184,7 +200,7 @@ public final class Feeds {
         return count;
     }
 
-    /** Looks for the feeders that are missing, and lets go those that are not needed since others have agreed. */
+    /** Selects feeders for the free slots, and dismisses surplus ones once their replacements have confirmed. */
     public void choose() {
         if (!chooses()) {
             return;
@@ -207,7 +223,7 @@ public final class Feeds {
         List<Feeder> agreed = new ArrayList<>(feeders);
         agreed.removeIf(feeder -> !feeder.agreed || (indexed && feeder.peer.indexed));
         while (agreed.size() > wanted) {
-            // Never the latest, for which room is made.
+            // Never dismiss the newest feeder, which is the replacement.
             Feeder spare = agreed.stream()
                     .filter(feeder -> feeder.peer.indexed)
                     .findFirst()
@@ -250,7 +266,10 @@ public final class Feeds {
         around.ask(feeder.peer, false);
     }
 
-    /** A peer has mended a miss of our feeders. It gets a place of its own, not one of theirs: anybody can bring junk first. */
+    /**
+     * Makes a peer that delivered a packet missed by the feeders an additional feeder. It does not replace a regular
+     * one, because any peer can be first with junk.
+     */
     public void helped(KnownPeer peer) {
         if (chooses() && !peer.indexed && fits(peer) && around.now() - peer.directNs >= SILENT_NS) {
             endVisit();
@@ -268,20 +287,20 @@ public final class Feeds {
         }
     }
 
-    /** A packet that is spreading has come for the first time. */
+    /** Handles the first copy of a multicast packet, and starts to watch it if no packet is being watched. */
     public void fresh(Bytes packetId, @Nullable KnownPeer from) {
         if (watched == null && !feeders.isEmpty()) {
             watched = packetId;
             watchedUntilNs = around.now() + WATCH_NS;
             for (Feeder feeder : feeders) {
-                // One that we feed may get it from us, and does not send it back.
+                // A feeder that this peer also feeds may get the packet from here, and would not send it back.
                 feeder.owes = feeder.agreed && !fed.contains(feeder.peer);
             }
         }
         again(packetId, from);
     }
 
-    /** A packet has come once more. */
+    /** Handles any copy of a packet, and credits the feeder that sent it. */
     public void again(Bytes packetId, @Nullable KnownPeer from) {
         Feeder feeder = Objects.equals(packetId, watched) ? find(from) : null;
         if (feeder != null) {
@@ -312,7 +331,8 @@ public final class Feeds {
             } else if (feeder.asks < ASKS_MAX) {
                 ask(feeder);
             } else {
-                // One that has never agreed may refuse, and be drawn again and again.
+                // A peer that never confirmed may simply be refusing, and may be drawn repeatedly, so it does not
+                // indicate churn.
                 if (feeder.everAgreed) {
                     unsteadyUntilNs = now + UNSTEADY_NS;
                 }
@@ -339,7 +359,7 @@ public final class Feeds {
             }
         }
         if (missing > 0 || !areEnough()) {
-            // Those that we feed ourselves owe nothing, and may be gone as well.
+            // Feeders that this peer also feeds are not expected to deliver the packet, but they may be gone too.
             askSilent(feeder -> fed.contains(feeder.peer));
             choose();
         }

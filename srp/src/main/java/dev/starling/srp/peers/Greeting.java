@@ -10,27 +10,32 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Starling peers tell each other in usr1 of PING and PONG, which others ignore (docs/protocol/srp.md §17).
+ * The extension field that Starling peers exchange in usr1 of PING and PONG, which other peers ignore.
+ * docs/protocol/srp.md §17 calls it a greeting.
  *
- * @param flags {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT}, {@link #FULL}
- * @param token in a PONG: what notes to its sender begin with; else 0
- * @param seen in a PONG with a proof: the IPv4 address that the PING came from; else 0
- * @param own the same: the sender's public address, 0 while it does not know it
+ * @param flags a combination of {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT} and
+ *     {@link #FULL}
+ * @param token in a PONG, the token with which notes to its sender must begin; otherwise 0
+ * @param seen in a PONG, the IPv4 address from which the PING came; otherwise 0
+ * @param own in a PONG, the sender's public address if it is known; otherwise 0
  */
 public record Greeting(int flags, long token, int seen, int own) {
-    /** The sender wants no packets at random. */
+    /** The sender chooses its feeders and wants no randomly forwarded packets. */
     public static final int CHOOSES_FEEDERS = 1;
 
     /** In a PONG: the receiver is one of the sender's feeders. */
     public static final int FEED_ME = 2;
 
-    /** In a PING: the PONG is to prove its sender's id. */
+    /** In a PING: the PONG should prove its sender's id. */
     public static final int PROVE = 4;
 
-    /** In a PING: the PONG is to tell how many datagrams have come from the asker, unless it is to prove. */
+    /**
+     * In a PING: the PONG should report how many datagrams have arrived from the requester, unless a proof is
+     * requested.
+     */
     public static final int COUNT = 8;
 
-    /** In a PONG: the sender has had to evict packets, and would drop much of what it lacks. */
+    /** In a PONG: the sender has had to evict packets and would drop many of those that it lacks. */
     public static final int FULL = 16;
 
     private static final byte VERSION = 2;
@@ -38,12 +43,15 @@ public record Greeting(int flags, long token, int seen, int own) {
     private static final int PONG_BYTES = PING_BYTES + Long.BYTES + 2 * Integer.BYTES;
     private static final byte[] PURPOSE = Bytes.utf8("starling srp id proof").shared();
 
-    /** One for a PING. */
+    /** Encodes the field for a PING. */
     public static Bytes ofPing(int flags) {
         return Bytes.of(VERSION, (byte) flags);
     }
 
-    /** Null for a field that holds none. Bytes beyond those that are known are for later versions. */
+    /**
+     * Decodes the field, or returns null if it holds no extension. Additional bytes are reserved for later versions and
+     * are ignored.
+     */
     public static @Nullable Greeting decode(Bytes field) {
         if (field.length() < PING_BYTES || field.at(0) != VERSION) {
             return null;
@@ -55,7 +63,7 @@ public record Greeting(int flags, long token, int seen, int own) {
                 : new Greeting(flags, in.getLong(), in.getInt(), in.getInt());
     }
 
-    /** As a PONG carries it. */
+    /** Encodes the field for a PONG. */
     public Bytes encode() {
         return Bytes.wrap(ByteBuffer.allocate(PONG_BYTES)
                 .put(VERSION)
@@ -66,14 +74,14 @@ public record Greeting(int flags, long token, int seen, int own) {
                 .array());
     }
 
-    /** The same with the count that the PING has asked for. */
+    /** Encodes the field for a PONG, with the datagram count that the PING requested. */
     public Bytes encode(int count) {
         return Bytes.concat(
                 encode(),
                 Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(count).array()));
     }
 
-    /** The count in a PONG's field; empty where it has none. */
+    /** Returns the datagram count in a PONG's field, if it has one. */
     public static OptionalLong countOf(Bytes field) {
         return field.length() < PONG_BYTES + Integer.BYTES || field.at(0) != VERSION
                 ? OptionalLong.empty()
@@ -85,17 +93,17 @@ public record Greeting(int flags, long token, int seen, int own) {
         return (flags & flag) != 0;
     }
 
-    /** An address as a greeting holds it. */
+    /** Returns an address in the field's encoding, which is 0 for IPv6. */
     public static int bits(IpAddress ip) {
         return ip.v4() ? ip.ipv4() : 0;
     }
 
-    /** The signature by which a PONG with this greeting proves its sender's id. */
+    /** Returns the signature with which a PONG that carries this field proves its sender's id. */
     public Bytes sign(Identity identity, Bytes askerId, String pingId) {
         return Bytes.wrap(identity.sign(signed(askerId, pingId)));
     }
 
-    /** Whether the key is that of the id, and has signed this greeting as the answer to our ping. */
+    /** Returns whether the key hashes to the id and has signed this field in response to the given ping. */
     public boolean isSigned(Bytes id, Bytes key, Bytes signature, Bytes askerId, String pingId) {
         return id.equals(Bytes.wrap(Hashes.sha256(key.shared())))
                 && Ed25519.verify(key.shared(), signed(askerId, pingId), signature.shared());
@@ -107,11 +115,12 @@ public record Greeting(int flags, long token, int seen, int own) {
     }
 
     /**
-     * Whether the addresses show that nobody has passed ping and pong on: such a one is seen by the signer in our place, and by us in
-     * the signer's. Within a private network they show nothing, and count as good.
+     * Returns whether the addresses rule out a man in the middle. The signer would observe such a relay instead of this
+     * peer, and this peer would observe it instead of the signer. Within a private network the addresses prove nothing
+     * and are accepted.
      *
-     * @param from where the PONG came from
-     * @param self our public address, as far as known
+     * @param from the source address of the PONG
+     * @param self this peer's public address, as far as it is known
      */
     public boolean isPlaced(IpAddress from, IpAddress self) {
         return (own != 0 && own == bits(from))

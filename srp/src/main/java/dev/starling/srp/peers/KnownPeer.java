@@ -10,108 +10,120 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What this peer knows of another one. Mutable; lives in the {@link PeerTable}. */
+/** The mutable state that this peer holds for another peer. It is an entry of the {@link PeerTable}. */
 public final class KnownPeer {
     private static final long SECOND = 1_000_000_000L;
-    /** 25 s of a heartbeat of 15; some routers forget after 30. */
+    /**
+     * The idle heartbeat period in sixteenths of the normal one: 25 s for a heartbeat of 15 s. Some routers drop a NAT
+     * mapping after 30 s.
+     */
     private static final int CALM_SIXTEENTHS = 27;
 
     private static final Bytes UNTOLD = Bytes.of((byte) 0);
 
-    /** How it is reached. */
+    /** The path on which a peer is reached. */
     public enum State {
-        /** Heard of, or asked for a sign of life. */
+        /** The peer is known or has been pinged, but is not connected. */
         KNOWN,
-        /** Reached through the peer that introduced it. */
+        /** The peer is reached through the peer that introduced it. */
         PROXIED,
-        /** Has answered from {@link #endpoint}. */
+        /** The peer has responded from {@link #endpoint}. */
         DIRECT
     }
 
     public final Bytes id;
     public Endpoint endpoint;
-    /** The local socket that reaches it; at first the main one. */
+    /** The local socket that reaches the peer; initially the main socket. */
     public int socket;
 
-    /** Where it has proven to be as well, while it is not known whether it is still at {@link #endpoint}; what it is sent goes to both. */
+    /**
+     * A second validated endpoint, while it is unclear whether the peer is still at {@link #endpoint}. Packets are sent
+     * to both.
+     */
     @Nullable
     public Endpoint elsewhere;
 
     public State state = State.KNOWN;
     public int natBits;
     public boolean indexed;
-    /** Whether it speaks our extensions: set by the marker in its pings, pongs and joins. */
+    /** Whether the peer supports Starling's extensions, as shown by the marker in its packets. */
     public boolean starling;
 
     @Nullable
     public Bytes proxyId;
 
-    /** Last sign of life, {@link Long#MIN_VALUE} for never. */
+    /** The time at which a datagram last arrived from the peer, or {@link Long#MIN_VALUE} if none has. */
     public long heardNs = Long.MIN_VALUE;
 
     public long sentNs = Long.MIN_VALUE;
-    /** When it last returned an unpredictable value from {@link #endpoint}; anything else may be forged. */
+    /**
+     * The time at which the peer last echoed an unpredictable value from {@link #endpoint}. All other traffic may be
+     * spoofed.
+     */
     public long provenNs = Long.MIN_VALUE;
-    /** Since when it is {@link State#DIRECT}. */
+    /** The time at which the peer became {@link State#DIRECT}. */
     public long directNs;
-    /** When it was last asked for that. */
+    /** The time at which the peer was last sent a heartbeat. */
     public long beatNs = Long.MIN_VALUE;
-    /** When it last sent a plain ping, and how often it wants to hear from us. */
+    /** The time of the peer's last plain ping. The next field is the heartbeat interval derived from those pings. */
     public long plainPingNs = Long.MIN_VALUE;
 
     public long heartbeatNs;
     public long syncedNs = Long.MIN_VALUE;
-    /** Until when packets from it may be answers to our own summaries. */
+    /** The time until which packets from the peer may be responses to local summaries. */
     public long syncAnswersUntilNs = Long.MIN_VALUE;
 
-    /** Packets sent since it was heard, when that was, and when it was asked for a word. */
+    /**
+     * The number of packets sent since the peer was last heard. The next two fields hold when it was heard and when the
+     * count last grew, which starts the response timeout.
+     */
     public int unheard;
 
     public long unheardFromNs = Long.MIN_VALUE;
     public long wordAskedNs = Long.MIN_VALUE;
 
-    /** How long its last heartbeat has taken; 0 while unknown. */
+    /** The RTT of the last heartbeat, or 0 while it is unknown. */
     public long roundTripNs;
 
-    /** Datagrams that have come from it, for it to learn what is lost; wraps around. */
+    /** The number of datagrams received from the peer, which is reported to it for loss detection. It wraps around. */
     public int received;
 
-    /** How many its cache has, as it said last. */
+    /** The number of packets in the peer's cache, as last reported. */
     public long packets;
 
-    /** Whether it has had to evict some. */
+    /** Whether the peer's cache has had to evict packets. */
     public boolean full;
 
-    /** The comparison of its cache with ours. */
+    /** The state of the cache comparison with the peer. */
     public final Comparison comparison = new Comparison();
 
-    /** What our notes to it begin with, as it has told; 0 for a peer that takes none. */
+    /** The token that the peer has issued for notes sent to it, or 0 if it does not support notes. */
     public long token;
 
-    /** How far it has shown that its id is its own, and how often it was asked for that since it is connected. */
+    /** The level of the peer's identity proof. The next field counts the proof requests since it connected. */
     public Proof proof = Proof.NONE;
 
     public int proofsAsked;
 
-    /** Whether it chooses who passes packets to it, and so wants none at random. */
+    /** Whether the peer chooses its feeders and therefore wants no randomly forwarded packets. */
     public boolean choosesFeeders;
 
-    /** Until when it is not asked to be a feeder, having failed as one. */
+    /** The time until which the peer is not selected as a feeder, because it failed as one. */
     public long shunnedUntilNs = Long.MIN_VALUE;
 
-    /** Whether it said last that it has few connections. */
+    /** Whether the peer last reported that it has few connections. */
     public boolean lonely;
 
-    /** Heartbeats in a row without an answer. */
+    /** The number of consecutive unanswered heartbeats. */
     public int unanswered;
 
-    /** What it last told of its groups ({@link GroupMarks}); unset for peers that tell nothing. */
+    /** The peer's last Bloom filter of groups ({@link GroupMarks}), which is unset if it sends no filter. */
     public Bytes groupMarks = UNTOLD;
 
-    /** Where it is, among connected peers; null while it is not connected. */
+    /** The peer's network, or null if it is not directly connected or has a loopback or private address. */
     PeerTable.@Nullable Network network;
 
-    /** The groups in which it has shown itself, and when it last did, the longest known first. */
+    /** The groups in which the peer has been seen, oldest first. The next field holds when it was last seen in each. */
     private List<GroupId> groups = List.of();
 
     private long[] seenInNs = {};
@@ -125,7 +137,7 @@ public final class KnownPeer {
         return state == State.DIRECT;
     }
 
-    /** Whether it understands notes. */
+    /** Returns whether the peer supports notes. */
     public boolean takesNotes() {
         return token != 0;
     }
@@ -138,7 +150,10 @@ public final class KnownPeer {
         return heardNs != Long.MIN_VALUE && heardNs >= ns;
     }
 
-    /** A reference peer drops a peer that is silent for one of its own periods: keep ahead of it (§4 M). */
+    /**
+     * Adapts the heartbeat interval to a reference peer's pings, because it drops a peer that is silent for one of its
+     * own periods (§4 M).
+     */
     public void learnInterval(long now, long usualNs) {
         if (plainPingNs != Long.MIN_VALUE) {
             long wanted = Math.clamp((now - plainPingNs) * 2 / 5, SECOND, usualNs);
@@ -148,8 +163,9 @@ public final class KnownPeer {
     }
 
     /**
-     * After how long it is asked for a sign of life. While nobody publishes it is left alone as long as routers keep their doors open. One exchange is enough for
-     * two, so they take turns, as both have to prove now and then where they are.
+     * Returns the silence after which the peer is sent a heartbeat. When the network is idle, this is as long as NAT
+     * mappings allow. One exchange refreshes both directions, so the two peers alternate, because each must revalidate
+     * its address periodically.
      */
     public long period(long usualNs, boolean calm, Bytes selfId) {
         if (!calm) {
@@ -159,17 +175,17 @@ public final class KnownPeer {
         return usualNs * (CALM_SIXTEENTHS + turn) / 16;
     }
 
-    /** Those in which it has shown itself, the longest known first; the list does not change. */
+    /** Returns an immutable list of the groups in which the peer has been seen, oldest first. */
     public List<GroupId> groups() {
         return groups;
     }
 
-    /** When it last showed itself in one of its {@link #groups}. */
+    /** Returns the time at which the peer was last seen in one of its {@link #groups}. */
     public long seenInNs(GroupId group) {
         return seenInNs[groups.indexOf(group)];
     }
 
-    /** Returns whether that is new. */
+    /** Records that the peer was seen in a group, and returns whether the group is new. */
     boolean seenIn(GroupId group, long nowNs) {
         int place = groups.indexOf(group);
         if (place >= 0) {
@@ -184,7 +200,7 @@ public final class KnownPeer {
         return true;
     }
 
-    /** Returns whether it was in it. */
+    /** Removes a group, and returns whether the peer was in it. */
     boolean goneFrom(GroupId group) {
         int place = groups.indexOf(group);
         if (place >= 0) {
@@ -196,13 +212,13 @@ public final class KnownPeer {
         return place >= 0;
     }
 
-    /** Whether it is in this group, as far as it has told. */
+    /** Returns whether the peer has been seen in this group or its Bloom filter contains it. */
     public boolean isIn(GroupId group) {
         return groups.contains(group)
                 || (!groupMarks.isZero() && group.isWhole() && GroupMarks.hold(groupMarks, group));
     }
 
-    /** Whether it has shown itself in any group of this cluster, or of this secret. */
+    /** Returns whether the peer has been seen in any group with this cluster id or subcluster id. */
     public boolean isIn(Bytes clusterOrSubcluster) {
         if (clusterOrSubcluster.isZero()) {
             return false;

@@ -5,13 +5,14 @@ import dev.starling.core.Endpoint;
 import dev.starling.tables.ExpiringMap;
 
 /**
- * Peers that have proven to be somewhere else than before. One forged ping moves nobody (§16): the place that is known is asked first, and given
- * up when it stays silent. Until then both get what is sent, so that whoever has really moved misses nothing.
+ * Tracks the peers that have validated a new address. A single forged ping cannot redirect a peer (§16), because the
+ * old endpoint is pinged first and abandoned only if it stays silent. Until then packets go to both endpoints, so a
+ * peer that has really moved misses nothing.
  */
 public final class Moves {
     private static final long SECOND = 1_000_000_000L;
     private static final int MAX = 256;
-    /** How long a proven endpoint has to stay silent before another one takes its place. */
+    /** The time for which a validated endpoint must stay silent before another replaces it. */
     private static final long AFTER_NS = 3 * SECOND;
 
     private static final long FORGOTTEN_NS = 10 * SECOND;
@@ -25,13 +26,13 @@ public final class Moves {
         this.peers = peers;
     }
 
-    /** A peer has proven to be there, too; it is to be asked where it was. */
+    /** Records a newly validated endpoint of a peer. The caller must then ping the old endpoint. */
     public void seen(KnownPeer peer, Endpoint endpoint, int socket, int natBits, Proof proof, long now) {
         places.put(peer.id, new Place(endpoint, socket, natBits, proof, now), now + FORGOTTEN_NS);
         peer.elsewhere = endpoint;
     }
 
-    /** Whether the peer was not heard any more where it was: from now on it is where it has last proven to be. */
+    /** Moves the peer to its new endpoint if the old one has stayed silent, and returns whether it did. */
     public boolean isDone(KnownPeer peer, long now) {
         Place place = places.get(peer.id, now);
         if (place == null) {

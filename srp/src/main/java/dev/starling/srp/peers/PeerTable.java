@@ -17,19 +17,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known peers, at most a fixed number: by id and by endpoint, and those that are connected also by network and group.
- * Drawing some at random costs the same among ten and among ten thousand, as an indexed peer has them.
+ * The bounded table of known peers, indexed by id and endpoint, and for connected peers also by network and group.
+ * Drawing random peers costs the same among ten peers as among the ten thousand of an indexed peer.
  */
 public final class PeerTable {
-    /** One network may hold a quarter of a full table: an attacker has many ports and ids, but few networks. */
+    /**
+     * The divisor that limits one network to a quarter of a full table. An attacker has many ports and ids, but few
+     * networks.
+     */
     static final int NETWORK_SHARE = 4;
 
-    /** Groups remembered of one peer. */
+    /** The maximum number of groups remembered per peer. */
     private static final int GROUPS_MAX = 16;
-    /** How many are looked at for those that fit. */
+    /** The maximum number of peers examined in one draw. */
     private static final int TRIES_MAX = 512;
 
-    /** The connected peers of one /24 (of IPv6: /64). */
+    /** The connected peers of one /24, or of one /64 for IPv6. */
     static final class Network {
         final IpAddress prefix;
         int peers;
@@ -39,26 +42,26 @@ public final class PeerTable {
         }
     }
 
-    /** The peers that have shown themselves in a group; they all share its id. */
+    /** The peers that have been seen in a group. They all share this instance of its id. */
     private record Members(GroupId group, List<KnownPeer> peers) {}
 
     private final int max;
-    /** The longest known first. */
+    /** The peers by id, oldest first. */
     private final ShrinkingMap<Bytes, KnownPeer> byId = new ShrinkingMap<>(/* byUse= */ false);
 
     private final ShrinkingMap<Endpoint, KnownPeer> byEndpoint = new ShrinkingMap<>(/* byUse= */ false);
     private final ShrinkingMap<IpAddress, Network> networks = new ShrinkingMap<>(/* byUse= */ false);
-    // Looked up, never iterated.
+    // This map is never iterated.
     private final Map<GroupId, Members> members = new HashMap<>(4);
-    // Drawing changes the order of these lists; nothing else depends on it.
+    // Drawing reorders these lists, and nothing else depends on their order.
     private final List<KnownPeer> direct = new ArrayList<>();
     private final List<KnownPeer> indexed = new ArrayList<>();
     private int proxied;
     private int inNetworks;
 
-    /** The networks that have their share of a full table, or more; they are few. */
+    /** The few networks that have reached their share of a full table. */
     private final List<Network> crowds = new ArrayList<>();
-    /** Directly connected peers that choose their feeders. */
+    /** The number of directly connected peers that choose their feeders. */
     private int choosing;
 
     public PeerTable(int max) {
@@ -83,28 +86,34 @@ public final class PeerTable {
         return byId.values();
     }
 
-    /** Connected peers, direct or not. */
+    /** Returns the number of connected peers, whether direct or proxied. */
     public int connected() {
         return direct.size() + proxied;
     }
 
-    /** Directly connected peers that are not indexed. */
+    /** Returns the number of directly connected peers that are not indexed. */
     public int neighbours() {
         return direct.size() - indexed.size();
     }
 
-    /** About how many networks they are in; each whose address says nothing counts as one. */
+    /**
+     * Returns the approximate number of networks among the neighbours. Each peer with a loopback or private address
+     * counts as one.
+     */
     int networksOfNeighbours() {
         return networks.size() + neighbours() - inNetworks;
     }
 
-    /** Connected peers in the network of this address; none where addresses say nothing about who has them. */
+    /**
+     * Returns the number of connected peers in the network of this address, which is 0 for a loopback or private
+     * address.
+     */
     public int inNetworkOf(IpAddress ip) {
         Network network = networks.get(ip.prefix());
         return network == null ? 0 : network.peers;
     }
 
-    /** The peer with this id, added if it is new; null when the table is full. */
+    /** Returns the peer with this id, adding it if it is new. Returns null if the table is full. */
     @Nullable
     public KnownPeer add(Bytes id, Endpoint endpoint) {
         KnownPeer known = byId.get(id);
@@ -122,7 +131,10 @@ public final class PeerTable {
         return peer;
     }
 
-    /** Of those that are not directly connected the longest silent one, to make room; null when there is none. */
+    /**
+     * Returns the eviction candidate that has been silent longest among the peers that are neither directly connected
+     * nor indexed, or null.
+     */
     @Nullable
     public KnownPeer idlest() {
         if (direct.size() == byId.size()) {
@@ -138,10 +150,11 @@ public final class PeerTable {
     }
 
     /**
-     * The directly connected peer that makes room in a full table for one at this address: the longest known of a network
-     * that has more than its share, the newcomer's own first. Null when there is no such network.
+     * Returns the directly connected peer to evict from a full table for a peer at this address. It is the oldest peer
+     * of a network that has reached its share, preferring the new peer's own network. Returns null if there is no such
+     * network.
      *
-     * @param spared peers that stay
+     * @param spared the peers that must not be evicted
      */
     @Nullable
     public KnownPeer crowding(IpAddress newcomer, Predicate<KnownPeer> spared) {
@@ -158,7 +171,7 @@ public final class PeerTable {
         return Math.max(2, max / NETWORK_SHARE);
     }
 
-    /** The longest known of the directly connected peers that fit and are not indexed. */
+    /** Returns the oldest directly connected peer that matches and is not indexed, or null. */
     @Nullable
     public KnownPeer longestKnown(Predicate<KnownPeer> wanted) {
         for (KnownPeer peer : byId.values()) {
@@ -169,7 +182,7 @@ public final class PeerTable {
         return null;
     }
 
-    /** Notes that the peer is now at another endpoint. */
+    /** Changes a peer's endpoint and socket. */
     public void move(KnownPeer peer, Endpoint endpoint, int socket) {
         takeOut(byEndpoint, peer.endpoint, peer);
         leaveNetwork(peer);
@@ -181,7 +194,7 @@ public final class PeerTable {
         }
     }
 
-    /** Notes how the peer is reached. */
+    /** Changes a peer's connection state. */
     public void state(KnownPeer peer, KnownPeer.State state) {
         boolean before = peer.direct();
         proxied += (state == KnownPeer.State.PROXIED ? 1 : 0) - (peer.state == KnownPeer.State.PROXIED ? 1 : 0);
@@ -195,7 +208,7 @@ public final class PeerTable {
             takeOut(indexed, peer);
             leaveNetwork(peer);
         } else {
-            // Proven there: whatever else was known at this endpoint is gone.
+            // The peer is validated at this endpoint, so it replaces any other peer known there.
             byEndpoint.put(peer.endpoint, peer);
             direct.add(peer);
             if (peer.indexed) {
@@ -205,18 +218,18 @@ public final class PeerTable {
         }
     }
 
-    /** Notes whether a directly connected peer chooses its feeders. */
+    /** Records whether a directly connected peer chooses its feeders. */
     public void choosesFeeders(KnownPeer peer, boolean value) {
         choosing += (value ? 1 : 0) - (peer.choosesFeeders ? 1 : 0);
         peer.choosesFeeders = value;
     }
 
-    /** Whether any directly connected peer takes its packets from whoever draws it. */
+    /** Returns whether any directly connected peer relies on random forwarding instead of feeders. */
     public boolean anyUnchoosing() {
         return choosing < direct.size();
     }
 
-    /** Notes whether it is a publicly reachable peer without a cluster. */
+    /** Records whether a peer is indexed. */
     public void indexed(KnownPeer peer, boolean value) {
         if (peer.indexed != value) {
             peer.indexed = value;
@@ -228,7 +241,10 @@ public final class PeerTable {
         }
     }
 
-    /** Many peers share a loopback or private address, as on a test machine: that is no crowd. */
+    /**
+     * Adds a peer to its network. Loopback and private addresses are exempt, because many peers share them
+     * legitimately, as on a test machine.
+     */
     private void enterNetwork(KnownPeer peer) {
         IpAddress ip = peer.endpoint.ip();
         if (!ip.isLoopback() && !ip.isPrivate()) {
@@ -258,7 +274,7 @@ public final class PeerTable {
         }
     }
 
-    /** Notes that the peer has shown itself in a group, or, where there is no subcluster, in a cluster. */
+    /** Records that a peer was seen in a group or, if the subcluster id is unset, in a cluster. */
     public void seenIn(KnownPeer peer, GroupId group, long nowNs) {
         if (group.clusterId().isZero() || byId.get(peer.id) != peer) {
             return;
@@ -272,7 +288,7 @@ public final class PeerTable {
         }
     }
 
-    /** Notes that the peer is no longer in a group. */
+    /** Records that a peer has left a group. */
     public void goneFrom(KnownPeer peer, GroupId group) {
         Members known = members.get(group);
         if (peer.goneFrom(group) && known != null) {
@@ -283,7 +299,7 @@ public final class PeerTable {
         }
     }
 
-    /** How many peers have shown themselves in a group. */
+    /** Returns the number of peers that have been seen in a group. */
     public int countIn(GroupId group) {
         Members known = members.get(group);
         return known == null ? 0 : known.peers().size();
@@ -313,7 +329,7 @@ public final class PeerTable {
         }
     }
 
-    /** Whether any directly connected peer fits. */
+    /** Returns whether any directly connected peer matches. */
     public boolean anyDirect(Predicate<KnownPeer> wanted) {
         for (KnownPeer peer : direct) {
             if (wanted.test(peer)) {
@@ -333,7 +349,7 @@ public final class PeerTable {
         return found;
     }
 
-    /** The ids of the connected peers that fit, sorted. */
+    /** Returns the sorted ids of the connected peers that match. */
     public List<Bytes> ids(Predicate<KnownPeer> wanted) {
         List<Bytes> ids = new ArrayList<>();
         where(peer -> peer.connected() && wanted.test(peer)).forEach(peer -> ids.add(peer.id));
@@ -352,8 +368,8 @@ public final class PeerTable {
     }
 
     /**
-     * Some of the directly connected peers that fit, at random. One of them is drawn by network, each with the same chance
-     * however many peers it has: a peer that fills the table from one network is not all that others get.
+     * Returns random directly connected peers that match. One of them is drawn uniformly by network, regardless of each
+     * network's size, so that an attacker that fills the table from one network cannot take all draws.
      */
     public List<KnownPeer> draw(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         List<KnownPeer> drawn = new ArrayList<>(count + 1);
@@ -375,12 +391,12 @@ public final class PeerTable {
         return drawn.size() > count ? drawn.subList(0, count) : drawn;
     }
 
-    /** Some of the connected indexed peers that fit, at random. */
+    /** Returns random connected indexed peers that match. */
     public List<KnownPeer> drawIndexed(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         return draw(indexed, count, random, wanted);
     }
 
-    /** Some of those that fit and have shown themselves in a group, at random. */
+    /** Returns random peers that match and have been seen in a group. */
     public List<KnownPeer> drawFrom(GroupId group, int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         Members known = members.get(group);
         return known == null ? new ArrayList<>() : draw(known.peers(), count, random, wanted);

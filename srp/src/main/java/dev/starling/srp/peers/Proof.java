@@ -1,11 +1,13 @@
 package dev.starling.srp.peers;
 
-/** How far a peer has shown that its id is its own (docs/protocol/srp.md §17); each is worth more than those before. */
+/**
+ * The level at which a peer has proven that it owns its id (docs/protocol/srp.md §17), in increasing order of strength.
+ */
 public enum Proof {
-    /** It only says so, as reference peers do. */
+    /** The peer only claims the id, as reference peers do. */
     NONE,
-    /** The key of that id has signed our ping; somebody in between may have passed it on. */
+    /** The id's key has signed this peer's ping, but a man in the middle may have relayed it. */
     SIGNED,
-    /** It has also signed an address that shows that nobody is in between. */
+    /** The key has also signed an address that rules out a man in the middle. */
     PLACED
 }

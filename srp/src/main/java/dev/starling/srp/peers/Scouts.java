@@ -8,16 +8,21 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Looks beyond the neighbours (docs/protocol/srp.md §21). All other connections come from those that there are, so a peer whose neighbours are gone, are cut
- * off with it, or are all one attacker's, would stay so. After a minute, and then usually once a minute, an address of the {@link AddressBook} is asked whether it is there, and one whose
- * cache is not ours becomes a neighbour. A peer that has few neighbours and no seed connects to whoever the book has.
+ * Probes peers beyond the current neighbours (docs/protocol/srp.md §21). All other connections derive from existing
+ * ones, so a peer could not otherwise recover if its neighbours are lost, partitioned with it, or controlled by one
+ * attacker. After the first minute, an address from the {@link AddressBook} is probed, usually once per minute, and a
+ * peer whose cache differs becomes a neighbour. A peer with few neighbours and no bootstrap peer connects to any
+ * address that responds.
  */
 public final class Scouts {
     private static final long SECOND = 1_000_000_000L;
     private static final long LOOK_NS = 60 * SECOND;
     private static final long STRANDED_NS = 2 * SECOND;
 
-    /** Neighbours that are found so within {@link #FOUND_NS}. While packets come, caches differ all the time, and one will do. */
+    /**
+     * The maximum number of neighbours gained this way within {@link #FOUND_NS}. While packets are flowing, caches
+     * always differ, so the next constant allows only one.
+     */
     private static final int FOUND_MAX = 4;
 
     private static final int FOUND_WHILE_BUSY_MAX = 1;
@@ -25,22 +30,26 @@ public final class Scouts {
 
     private record Found(Endpoint at, long atNs) {}
 
-    /** What scouts need of their peer. */
+    /** The services that the prober needs from its peer. */
     public interface Surroundings {
         long now();
 
         RandomGenerator random();
 
-        /** Whether there are few neighbours, and no seed that would bring more. */
+        /** Returns whether there are few neighbours and no connected bootstrap peer that would introduce more. */
         boolean isStranded();
 
-        /** Whether no new packet has come for a while. */
+        /** Returns whether no new packet has arrived for a while. */
         boolean isQuiet();
 
-        /** Asks whether somebody is there, without connecting. */
+        /** Sends a reachability probe without connecting. */
         void look(Endpoint at);
 
-        /** @param needy whether to ask for a place as one does who has few neighbours */
+        /**
+         * Requests a connection.
+         *
+         * @param needy whether to state that this peer has few connections, which raises the remote peer's limit
+         */
         void connect(Endpoint at, boolean needy);
     }
 
@@ -48,13 +57,17 @@ public final class Scouts {
     private final PeerTable peers;
     private final Surroundings around;
     private final long periodNs;
-    /** Those that were connected to for what they hold. */
+    /** The peers that were connected because their caches differ. */
     private final List<Found> found = new ArrayList<>(0);
 
     private long lookNs = Long.MIN_VALUE;
     private long strandedNs;
 
-    /** @param tickNs who has made it longer, for less idle traffic, gets fewer looks too */
+    /**
+     * Creates a prober.
+     *
+     * @param tickNs the tick length; a longer tick, chosen to reduce idle traffic, also makes probes rarer
+     */
     public Scouts(AddressBook book, PeerTable peers, Surroundings around, long tickNs) {
         periodNs = Math.max(LOOK_NS, 2 * tickNs);
         this.book = book;
@@ -62,11 +75,11 @@ public final class Scouts {
         this.around = around;
     }
 
-    /** To be called about once a second. */
+    /** Sends a probe if one is due. It should be called about once per second. */
     public void tick() {
         long now = around.now();
         if (lookNs == Long.MIN_VALUE) {
-            // Named and remembered peers have their chance first.
+            // Give the configured and remembered peers time to respond first.
             strandedNs = now + STRANDED_NS;
             lookNs = now + LOOK_NS;
         }
@@ -88,7 +101,7 @@ public final class Scouts {
         return peer != null && peer.direct();
     }
 
-    /** One that was looked for has answered. */
+    /** Handles the response to a probe, and connects if that is useful. */
     public void answered(Bytes id, Endpoint at, boolean sameCache) {
         book.answered(new Address(id, at));
         found.removeIf(each -> !isConnected(each.at()));
@@ -102,7 +115,7 @@ public final class Scouts {
         if (around.isStranded()) {
             around.connect(at, /* needy= */ true);
         } else if (!sameCache && lately < (quiet ? FOUND_MAX : FOUND_WHILE_BUSY_MAX)) {
-            // Full caches differ for good: the places that others keep for the needy are asked for a few times only.
+            // Full caches differ permanently, so claim the slots reserved for poorly connected peers only a few times.
             around.connect(at, quiet && found.size() < FOUND_MAX);
             found.add(new Found(at, around.now()));
         }

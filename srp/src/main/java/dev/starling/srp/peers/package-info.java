@@ -1,6 +1,7 @@
 /**
- * What a peer knows of others: the {@link dev.starling.srp.peers.PeerTable}, who has moved, whose id is proven by its key, and who
- * passes packets to whom ({@link dev.starling.srp.peers.Feeds}). It sees peers and times, no packets.
+ * A peer's knowledge of other peers: the {@link dev.starling.srp.peers.PeerTable}, address migrations, identity proofs,
+ * and the selection of the peers that forward packets to it ({@link dev.starling.srp.peers.Feeds}). This package deals
+ * with peers and times, not with packets.
  */
 @NullMarked
 package dev.starling.srp.peers;

@@ -9,55 +9,61 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * How much may be sent to an address that has not proven itself (attack notes, amplification): sources are forged
- * easily, and an address in an introduction is only somebody's word. Four kinds of sending, each with a question:
+ * Limits the traffic to unvalidated addresses, to prevent amplification attacks. Source addresses are easy to spoof,
+ * and an address in an introduction is only another peer's claim. There are four kinds of sending, each with its own
+ * check:
  *
  * <ul>
- *   <li>{@link #isValidated}: it has returned an unpredictable value that was sent to that address and port. Anything
- *       goes, until that is too long ago.
- *   <li>{@link #maySend}: an answer. At most three times the bytes that came from the IP address, over all of its
- *       ports: the answer to a reflection goes to two ports, and a reflection alone would not pay for both; what is
- *       left over from the pings before it does.
- *   <li>{@link #mayProbe}: a connection attempt to where nothing has come from (docs/protocol/srp.md §6, at 0, 500 and
- *       2000 ms). Three tries to an endpoint, about one a second to an IP address, few in all.
- *   <li>{@link #openBurst}, then {@link #mayBurst}: a traversal, hundreds of small packets to one IP address. Once in a
- *       tick for an address, four in a minute in all; only introductions by validated peers should lead to one.
+ *   <li>{@link #isValidated}: the endpoint has echoed an unpredictable value that was sent to it. There is no limit
+ *       until the validation expires.
+ *   <li>{@link #maySend}: a response. It is limited to three times the bytes received from the IP address, summed over
+ *       all its ports. The response to a reflection goes to two ports and exceeds the credit of its request, so it uses
+ *       the credit left from earlier pings.
+ *   <li>{@link #mayProbe}: a connection attempt to an address that has sent nothing (docs/protocol/srp.md §6, at 0, 500
+ *       and 2000 ms). It is limited to three tries per endpoint, about one per second per IP address, and a low total
+ *       rate.
+ *   <li>{@link #openBurst}, then {@link #mayBurst}: a NAT traversal, which sends hundreds of small packets to one IP
+ *       address. It is limited to one per tick for an address and four per minute in total, and should result only from
+ *       introductions by validated peers.
  * </ul>
  *
- * <p>An answer refused may still be allowed as a probe: {@code maySend(…) || mayProbe(…)}. All tables are capped; what
- * has been idle longest is forgotten first.
+ * <p>A refused response may still be allowed as a probe: {@code maySend(…) || mayProbe(…)}. All tables are bounded and
+ * evict the longest idle entry first.
  */
 public final class AddressBudget {
-    /** Bytes out for bytes in, as RFC 9000 §8.1 allows. */
+    /** The ratio of bytes sent to bytes received, as RFC 9000 §8.1 allows. */
     static final int FACTOR = 3;
 
-    /** The most that an address can have saved up, bytes. */
+    /** The maximum credit of an address in bytes. */
     static final int CREDIT_MAX = 65_536;
 
-    /** A connection ping with all its keys stays below. */
+    /** The maximum size of a probe. A connection ping with all its keys is smaller. */
     public static final int PROBE_BYTES_MAX = 512;
 
-    /** Connection pings to an endpoint in two ticks. */
+    /** The number of connection pings to one endpoint in two ticks. */
     static final int TRIES = 3;
 
-    /** Connection pings at once to one IP address, behind which several peers may live; then one a second. */
+    /**
+     * The burst size for connection pings to one IP address, behind which there may be several peers. The rate is one
+     * per second.
+     */
     public static final int PROBES_PER_ADDRESS = 24;
 
     private static final int PROBES_PER_SECOND = 32;
     private static final int PROBES_AT_ONCE = 128;
     private static final int BURSTS = 4;
     private static final long BURSTS_PERIOD_NS = 60_000_000_000L;
-    /** Addresses remembered at least; twice as many as peers where that is more. */
+    /** The minimum number of remembered addresses. The capacity is twice the number of peers if that is larger. */
     private static final int ADDRESSES = 4096;
 
     private static final int TRUSTED_MAX = 1024;
 
-    /** Bytes that may still be sent. */
+    /** The number of bytes that may still be sent to an address. */
     private static final class Credit {
         long bytes;
     }
 
-    /** What is left of a traversal. */
+    /** The remaining budget of a NAT traversal. */
     private static final class Burst {
         final long endNs;
         int packets;
@@ -71,13 +77,13 @@ public final class AddressBudget {
     }
 
     /**
-     * How many, how much and for how long.
+     * The sizes and durations of the limits.
      *
-     * @param peers the most known peers
-     * @param pool datagrams of up to {@value #PROBE_BYTES_MAX} bytes in a traversal
-     * @param openers datagrams of one byte in a traversal
-     * @param tickNs the period in which peers tell that they are there
-     * @param provenNs how long a proof of address counts
+     * @param peers the maximum number of known peers
+     * @param pool the number of datagrams of up to {@value #PROBE_BYTES_MAX} bytes in a traversal
+     * @param openers the number of one-byte datagrams in a traversal
+     * @param tickNs the keep-alive period
+     * @param provenNs how long an address validation is valid
      * @param traversalNs how long a traversal may send
      */
     public record Limits(int peers, int pool, int openers, long tickNs, long provenNs, long traversalNs) {}
@@ -94,12 +100,19 @@ public final class AddressBudget {
     private final TokenBucket burstsInAll = new TokenBucket(BURSTS, BURSTS_PERIOD_NS, BURSTS);
     private long latestNs;
 
-    /** In production: many peers of one machine share a loopback address, so limits per IP address spare it. */
+    /**
+     * Creates a limiter for production use. It exempts loopback from the probe limit per IP address, because all peers
+     * on one machine share that address.
+     */
     public AddressBudget(Limits limits) {
         this(limits, true);
     }
 
-    /** @param exemptLoopback false to have loopback addresses treated as any others, for attack tests */
+    /**
+     * Creates a limiter.
+     *
+     * @param exemptLoopback false to treat loopback addresses like any others, for attack tests
+     */
     public AddressBudget(Limits limits, boolean exemptLoopback) {
         this.limits = limits;
         this.exemptLoopback = exemptLoopback;
@@ -111,7 +124,7 @@ public final class AddressBudget {
         probesTo = RateTable.perSecond(1, PROBES_PER_ADDRESS, addresses);
     }
 
-    /** A datagram has come. */
+    /** Credits the source address for a received datagram. */
     public void received(Endpoint from, int bytes, long nowNs) {
         latestNs = Math.max(latestNs, nowNs);
         Credit credit = credits.get(from.ip(), nowNs);
@@ -123,15 +136,16 @@ public final class AddressBudget {
     }
 
     /**
-     * It has returned an unpredictable value that was sent to exactly this address and port: for a peer's lifetime in
-     * silence anything goes. Nothing else puts off that end, since whatever else comes from there may be forged.
+     * Marks an endpoint as validated, because it has echoed an unpredictable value sent to exactly this address and
+     * port. Sending is then unlimited for the peer expiry time. Other traffic does not extend that time, because it may
+     * be spoofed.
      */
     public void validated(Endpoint who, long nowNs) {
         latestNs = Math.max(latestNs, nowNs);
         validated.put(who, Boolean.TRUE, nowNs + limits.provenNs());
     }
 
-    /** The user has named this address: it counts as validated, for ever. */
+    /** Marks an endpoint that the user has configured as permanently validated. */
     public void trusted(Endpoint who) {
         trusted.remove(who);
         trusted.add(who);
@@ -140,22 +154,22 @@ public final class AddressBudget {
         }
     }
 
-    /** Whether the user has named it. */
+    /** Returns whether the user has configured the endpoint. */
     public boolean isTrusted(Endpoint who) {
         return trusted.contains(who);
     }
 
-    /** Whether it has proven itself, at the latest moment that this budget has heard of. */
+    /** Returns whether the endpoint is validated, as of the latest time that this limiter has seen. */
     public boolean isValidated(Endpoint who) {
         return isValidated(who, latestNs);
     }
 
-    /** Whether it has proven itself lately. */
+    /** Returns whether the endpoint is validated at the given time. */
     public boolean isValidated(Endpoint who, long nowNs) {
         return validated.contains(who, nowNs) || trusted.contains(who);
     }
 
-    /** Whether so many bytes may be sent in answer; if so they are counted. */
+    /** Returns whether a response of this size may be sent, and charges it if so. */
     public boolean maySend(Endpoint to, int bytes, long nowNs) {
         if (isValidated(to, nowNs)) {
             return true;
@@ -168,7 +182,10 @@ public final class AddressBudget {
         return true;
     }
 
-    /** Whether a connection attempt of so many bytes may be sent to an address that others named; if so it is counted. */
+    /**
+     * Returns whether a connection attempt of this size may be sent to an address that another peer named, and charges
+     * it if so.
+     */
     public boolean mayProbe(Endpoint to, int bytes, long nowNs) {
         if (isValidated(to, nowNs)) {
             return true;
@@ -187,8 +204,8 @@ public final class AddressBudget {
     }
 
     /**
-     * Whether a traversal towards an IP address may begin; if so {@link #mayBurst} grants packets up to the size of pool
-     * and openers together, for twice the time after which the other side is taken for unreachable.
+     * Returns whether a NAT traversal to an IP address may start. If so, {@link #mayBurst} allows as many packets as
+     * the pool and openers together, for twice the time after which the remote peer is considered unreachable.
      */
     public boolean openBurst(IpAddress to, long nowNs) {
         if (bursts.contains(to, nowNs) || !burstsInAll.take(1, nowNs)) {
@@ -201,7 +218,7 @@ public final class AddressBudget {
         return true;
     }
 
-    /** Whether one packet of the traversal that is open towards this address may be sent; if so it is counted. */
+    /** Returns whether a packet of the open traversal to this address may be sent, and charges it if so. */
     public boolean mayBurst(Endpoint to, int bytes, long nowNs) {
         Burst burst = bursts.get(to.ip(), nowNs);
         if (burst == null || nowNs >= burst.endNs || burst.packets < 1 || burst.bytes < bytes) {
@@ -212,7 +229,7 @@ public final class AddressBudget {
         return true;
     }
 
-    /** Gives back the memory of what is over. */
+    /** Removes expired entries. */
     public void expire(long nowNs) {
         credits.expire(nowNs);
         validated.expire(nowNs);

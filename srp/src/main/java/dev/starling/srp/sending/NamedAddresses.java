@@ -6,26 +6,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where datagrams never go because somebody else says so: a forged source or an address in a body must not make this
- * peer talk to service ports, to everybody at once, or into networks that only we can reach (attack notes, addresses).
+ * Filters the destinations that other peers supply. A spoofed source or an address in a packet body must not make this
+ * peer send to service ports, to broadcast or multicast addresses, or into networks that only this peer can reach.
  */
 public final class NamedAddresses {
     private static final int PORT_MIN = 1024;
-    /** Ports below that by which people get out of networks that let nothing else through: DNS, HTTP, NTP, QUIC. */
+    /** The allowed ports below 1024, which peers use to pass restrictive firewalls: DNS, HTTP, NTP and QUIC. */
     private static final Set<Integer> PORTS_OUT = Set.of(53, 80, 123, 443);
 
     private NamedAddresses() {}
 
-    /** Whether a first word may go to this port because a peer names it. A datagram from any port is answered. */
+    /**
+     * Returns whether a port that a peer has named may be contacted. A datagram from any port is answered regardless.
+     */
     public static boolean dialable(int port) {
         return port >= PORT_MIN || PORTS_OUT.contains(port);
     }
 
     /**
-     * Whether a datagram may go there in answer to one that came from there, or said so; how much, the {@link AddressBudget}
-     * says.
+     * Returns whether a response may be sent to a datagram's claimed source. {@link AddressBudget} limits its volume.
      *
-     * @param local the own socket's address; a peer that is bound to another one than loopback hears nobody from there
+     * @param local the local socket's address; a socket that is bound to a specific non-loopback address cannot receive
+     *     from loopback
      */
     public static boolean answerable(Endpoint to, @Nullable Endpoint local) {
         IpAddress ip = to.ip();
@@ -37,12 +39,12 @@ public final class NamedAddresses {
     }
 
     /**
-     * Whether a first word may go to an address that another peer names. Those that mean something else in every network
-     * count only within the one that we, or the peer that names it, are in.
+     * Returns whether an address that another peer has named may be contacted. A private or special-purpose address is
+     * allowed only if this peer or the naming peer is in the same network.
      *
-     * @param by where the peer that names it has proven itself, or null
-     * @param local the own socket's address
-     * @param seen the own endpoint as others see it
+     * @param by the validated endpoint of the naming peer, or null
+     * @param local the local socket's address
+     * @param seen this peer's observed public endpoint
      */
     public static boolean dialable(
             Endpoint to, @Nullable Endpoint by, @Nullable Endpoint local, @Nullable Endpoint seen) {
@@ -56,7 +58,9 @@ public final class NamedAddresses {
         return !special(ip) || near(ip, by) || near(ip, local) || near(ip, seen);
     }
 
-    /** Private and link-local networks, and those set aside by RFC 6890 for anything but hosts of the public Internet. */
+    /**
+     * Returns whether an address is private, link-local, or reserved by RFC 6890 for purposes other than public hosts.
+     */
     private static boolean special(IpAddress ip) {
         if (ip.isPrivate() || !ip.v4()) {
             return ip.isPrivate();
@@ -74,7 +78,7 @@ public final class NamedAddresses {
         return (bits ^ network) >>> (32 - length) == 0;
     }
 
-    /** The same /16, or the same /64 of IPv6: more than one network's addresses, fewer than everybody's. */
+    /** Returns whether two addresses share a /16, or a /64 for IPv6, which approximates the same site. */
     private static boolean near(IpAddress ip, @Nullable Endpoint other) {
         if (other == null || ip.v4() != other.ip().v4()) {
             return false;

@@ -1,60 +1,73 @@
 package dev.starling.srp.sending;
 
 /**
- * How fast much may be sent to one endpoint (docs/protocol/srp.md §20). Version 6 acknowledges nothing, so pings travel among the data: a pong tells how
- * long the way takes now, and a Starling peer's also how many datagrams have come. A <em>window</em> of datagrams leaves in each round trip, evenly. It grows while
- * it is used, and shrinks when a queue builds up on the way or too much is lost.
+ * The congestion controller and pacer for one endpoint (docs/protocol/srp.md §20). Version 6 has no acknowledgements,
+ * so pings are interleaved with the data. Each pong yields an RTT sample and, from a Starling peer, the number of
+ * datagrams received. One <em>window</em> of datagrams is sent per RTT, evenly paced. The window grows while it is
+ * used, and shrinks on queuing delay or excessive loss.
  */
 public final class Pace {
-    /** In place of a count: the peer tells none. */
+    /** The count of a peer that does not report received datagrams. */
     public static final long UNCOUNTED = -1;
 
-    /** One datagram in so long goes whatever is known, so that a path that has been silent is tried again. */
+    /** The maximum interval between datagrams, so that a silent path is always retried. */
     static final long SLOWEST_NS = 100_000_000L;
 
     private static final long MS = 1_000_000L;
     private static final int WINDOW_FIRST = 16;
     private static final int WINDOW_MIN = 2;
     private static final int WINDOW_MAX = 4096;
-    /** What stays of a window that shrinks. One that no longer doubles grows by this part in a round trip, or by one. */
+    /**
+     * The lower bound of the factor by which the window shrinks. The next constants are its upper bound and the divisor
+     * for growth after slow start, which is at least one datagram per RTT.
+     */
     private static final double KEPT_MIN = 0.5;
 
     private static final double KEPT_MAX = 0.8;
     private static final int GROWTH_SHARE = 16;
     private static final long ROUND_TRIP_UNKNOWN_NS = 200 * MS;
 
-    /** A queue of this length on the way is too long, as for LEDBAT (RFC 6817); one of the second ends the doubling. */
+    /**
+     * The queuing delay above which the window shrinks, as in LEDBAT (RFC 6817). The next constant is the delay that
+     * ends slow start.
+     */
     private static final long QUEUE_MAX_NS = 100 * MS;
 
     private static final long QUEUE_BEGINS_NS = 40 * MS;
-    /** The shortest round trip counts for one to two such times: routes change. */
+    /** The period of the minimum RTT filter. A minimum is valid for one to two periods, because routes change. */
     private static final long SHORTEST_NS = 15_000 * MS;
 
-    /** A queue that is still there when the window has been at its least for so long is not ours. */
+    /** The time at the minimum window after which a remaining queuing delay is attributed to other causes. */
     private static final long NOT_OURS_NS = 2000 * MS;
 
-    /** Radio links lose a few in a hundred without being full. */
+    /**
+     * The tolerated number of lost datagrams per {@link #LOST_OF}. Wireless links lose a few percent without being
+     * congested.
+     */
     private static final int LOST_MAX = 6;
 
     private static final int LOST_OF = 128;
 
-    /** A ping comes right behind a datagram, so a full queue drops it first; and of a peer that counts nothing no other loss is known. */
+    /**
+     * The number of consecutive unanswered pings that signals congestion. A ping directly follows a datagram, so a full
+     * queue drops it first, and for a peer that reports no counts it is the only loss signal.
+     */
     private static final int UNANSWERED_MANY = 2;
 
-    /** Pings go at least so many datagrams apart, and four in a window. */
+    /** The minimum number of datagrams between pings. Larger windows have four pings each. */
     private static final int ASK_EVERY_MIN = 16;
 
     private static final int ASKS_A_WINDOW = 4;
     private static final long ASK_AGAIN_MAX_NS = 1000 * MS;
-    /** On a shorter way a window is sized as for this one, or a ping would follow every few datagrams. */
+    /** The minimum RTT for sizing the window. On a shorter path, a ping would otherwise follow every few datagrams. */
     private static final long NEAR_NS = 40 * MS;
 
-    /** What a timer that comes late may make up for at once. */
+    /** The time for which a late timer may catch up in one burst. */
     private static final long SLACK_NS = 4 * MS;
 
     private static final int SLACK_DATAGRAMS = 4;
 
-    /** A ping's place among the datagrams of one pace. */
+    /** The position of a ping in the datagram sequence of one controller. */
     public record Mark(Pace of, long number, long sent, long atNs) {}
 
     private double window = WINDOW_FIRST;
@@ -76,12 +89,16 @@ public final class Pace {
     private long received = UNCOUNTED;
     private long judged;
     private long lost;
-    /** What was sent up to here has seen the window before it last shrank. */
+    /** The number of datagrams sent when the window last shrank. Feedback about those does not shrink it again. */
     private long shrunkAt;
-    /** When an answer last showed no queue, or found the window above its least. */
+    /** The last time at which a pong showed no excessive queue or the window was above its minimum. */
     private long yieldingNs;
 
-    /** @param knownNs the round trip of heartbeats; 0 where there were none */
+    /**
+     * Creates a controller in slow start.
+     *
+     * @param knownNs the RTT of heartbeats, or 0 if it is unknown
+     */
     Pace(long knownNs, long nowNs) {
         roundTripNs = knownNs > 0 ? knownNs : ROUND_TRIP_UNKNOWN_NS;
         shortestNs = knownNs > 0 ? knownNs : Long.MAX_VALUE;
@@ -89,18 +106,18 @@ public final class Pace {
         shortestSinceNs = nowNs;
         pacedNs = nowNs;
         dueNs = nowNs;
-        // The first ping is due at once: it tells where the peer's count begins.
+        // The first ping is due immediately, to obtain the baseline of the peer's count.
         answered = new Mark(this, 0, 0, nowNs);
         asked = new Mark(this, 0, -WINDOW_MAX, nowNs);
     }
 
-    /** When the next datagram may go. */
+    /** Returns the time at which the next datagram may be sent. */
     long nextNs() {
         boolean answersKeepUp = sent - answered.sent() < 2 * window + 2 * ASK_EVERY_MIN;
         return answersKeepUp ? Math.min(dueNs, pacedNs + SLOWEST_NS) : pacedNs + SLOWEST_NS;
     }
 
-    /** Whether one may go now; takes its turn if so. */
+    /** Returns whether a datagram may be sent now, and advances the pacer if so. */
     boolean take(long nowNs) {
         if (nowNs < nextNs()) {
             heldBack = true;
@@ -112,14 +129,14 @@ public final class Pace {
         return true;
     }
 
-    /** A datagram of any class has left. */
+    /** Counts a sent datagram of any class. */
     void sent() {
         sent++;
     }
 
-    /** Whether a ping should follow the datagram that has just been taken. */
+    /** Returns whether a ping should follow the datagram that was just admitted. */
     boolean wantsAnswer() {
-        // A reference peer goes through its whole cache for each pong.
+        // A reference peer scans its whole cache for each pong, so ping it less often.
         if (received == UNCOUNTED && answered.number() > 0 && pacedNs - asked.atNs() < SLOWEST_NS) {
             return false;
         }
@@ -127,23 +144,28 @@ public final class Pace {
                 || (heldBack && pacedNs - asked.atNs() >= Math.clamp(roundTripNs, SLOWEST_NS, ASK_AGAIN_MAX_NS));
     }
 
-    /** A ping leaves. */
+    /** Records that a ping is being sent, and returns its mark. */
     Mark ask(long nowNs) {
         heldBack = false;
         asked = new Mark(this, asked.number() + 1, sent, nowNs);
         return asked;
     }
 
-    /** When the last ping left. */
+    /** Returns the time at which the last ping was sent. */
     long askedNs() {
         return asked.atNs();
     }
 
-    /** @param count of the datagrams that the peer has had from us, modulo 2^32; or {@link #UNCOUNTED} */
+    /**
+     * Updates the window from a pong.
+     *
+     * @param count the number of datagrams that the peer has received from this peer, modulo 2^32, or
+     *     {@link #UNCOUNTED}
+     */
     void answered(Mark mark, long count, long nowNs) {
         long datagrams = mark.sent() - answered.sent();
         if (datagrams <= 0) {
-            // It was overtaken by a later one, or has come twice.
+            // The pong is a duplicate or was overtaken by a later one.
             return;
         }
         long tookNs = mark.atNs() - answered.atNs();
@@ -160,7 +182,8 @@ public final class Pace {
             lost = 0;
             judged = 0;
         } else if (nowNs - yieldingNs >= NOT_OURS_NS) {
-            // The way has become longer, or others fill it: either way the delay does not go by sending less.
+            // The path has become longer or other traffic fills it. In both cases, sending less does not reduce the
+            // delay.
             shortestNs = latestRoundTripNs;
             shortestBeforeNs = latestRoundTripNs;
             doubling = true;
@@ -174,7 +197,10 @@ public final class Pace {
         }
     }
 
-    /** How long datagrams wait on the way, by the shorter of the last two round trips: one late answer is no queue. */
+    /**
+     * Adds an RTT sample and returns the queuing delay. It uses the shorter of the last two samples, so a single late
+     * pong does not count as a queue.
+     */
     private long queueNs(long sampleNs, long nowNs) {
         if (nowNs - shortestSinceNs >= SHORTEST_NS) {
             shortestBeforeNs = shortestNs;
@@ -188,16 +214,16 @@ public final class Pace {
         return queueNs;
     }
 
-    /** The share that was lost lately, where that is too much; else 0. */
+    /** Returns the recent loss rate if it is excessive, and otherwise 0. */
     private double loss(long datagrams, long count) {
         long arrived = (int) (count - received);
-        // A peer that has begun anew counts from 0.
+        // A peer that has restarted counts from 0 again.
         boolean known = count != UNCOUNTED && received != UNCOUNTED && arrived >= 0;
         received = count;
         if (!known) {
             return 0;
         }
-        // What has overtaken a ping is missing behind it: a gain stands against that loss.
+        // Datagrams that overtook a ping appear missing after it, so the earlier surplus offsets that loss.
         lost = Math.max(-LOST_MAX, lost + datagrams - arrived);
         judged += datagrams;
         boolean lossy = lost > LOST_MAX && lost * LOST_OF > LOST_MAX * judged;

@@ -9,12 +9,15 @@ import java.util.SequencedSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Pace} of each endpoint that is sent much. A few messages need none, and cost no ping. */
+/**
+ * The {@link Pace} of each endpoint with heavy traffic. An endpoint that gets only a few messages needs no controller
+ * and no pings.
+ */
 public final class Paces {
-    /** So many go at once before an endpoint gets a pace. */
+    /** The number of datagrams that may be sent in a burst before an endpoint gets a controller. */
     static final int FEW = 16;
 
-    /** What is known of a path is old after so long without a ping. */
+    /** The time without a ping after which a controller is discarded as stale. */
     private static final long IDLE_NS = 5_000_000_000L;
 
     /** A ping that is due. */
@@ -22,18 +25,22 @@ public final class Paces {
 
     private final ToLongFunction<Endpoint> roundTripNs;
     private final RateTable<Endpoint> few;
-    // The order of its entries decides nothing. Each has had more than a few datagrams lately, so the rate in all
-    // bounds their number.
+    // The iteration order does not matter. Each entry has had more than a few recent datagrams, so the total send rate
+    // bounds the size.
     private final Map<Endpoint, Pace> paces = new HashMap<>(0);
     private final SequencedSet<Endpoint> due = new LinkedHashSet<>(0);
 
-    /** @param roundTripNs of the heartbeats to an endpoint; 0 where there were none */
+    /**
+     * Creates an empty table.
+     *
+     * @param roundTripNs returns the heartbeat RTT of an endpoint, or 0 if it is unknown
+     */
     public Paces(ToLongFunction<Endpoint> roundTripNs, int endpoints) {
         this.roundTripNs = roundTripNs;
         few = new RateTable<>(1, Pace.SLOWEST_NS, FEW, endpoints);
     }
 
-    /** Whether a datagram of this class may go now; counts it if so. */
+    /** Returns whether a datagram of this class may be sent now, and counts it if so. */
     boolean take(Endpoint to, SendClass as, long nowNs) {
         Pace pace = paces.get(to);
         if (pace == null) {
@@ -53,13 +60,15 @@ public final class Paces {
         return true;
     }
 
-    /** When the next one may go to an endpoint that has been refused one. */
+    /** Returns the time at which the next datagram may be sent to an endpoint for which one was refused. */
     long nextNs(Endpoint to) {
         Pace pace = paces.get(to);
         return pace == null ? 0 : pace.nextNs();
     }
 
-    /** The next ping to be sent, at once and as a control packet; null when none is due. */
+    /**
+     * Returns the next due ping, which the caller must send immediately as a control packet, or null if no ping is due.
+     */
     public @Nullable Due nextPing(long nowNs) {
         while (!due.isEmpty()) {
             Endpoint to = due.removeFirst();

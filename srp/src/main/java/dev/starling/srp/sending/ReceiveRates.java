@@ -3,12 +3,15 @@ package dev.starling.srp.sending;
 import dev.starling.core.Endpoint;
 import dev.starling.tables.RateTable;
 
-/** How many datagrams are taken from one endpoint: of those that spread, and of all others (docs/protocol/srp.md §11). */
+/**
+ * Limits the rate of datagrams accepted from each endpoint, separately for multicast packets (PUBLISH and JOIN) and for
+ * all others (docs/protocol/srp.md §11).
+ */
 public final class ReceiveRates {
     private static final int ENDPOINTS_MAX = 32_768;
     private static final int CONNECTED_FACTOR = 4;
 
-    /** What a stranger may send; connected peers may send four times as much. */
+    /** The limit for an unconnected endpoint. Connected peers may send four times as much. */
     public record Rate(long perSecond, long burst) {
         private RateTable<Endpoint> table(int factor, int endpoints) {
             return RateTable.perSecond(factor * perSecond, factor * burst, endpoints);
@@ -20,7 +23,11 @@ public final class ReceiveRates {
     private final RateTable<Endpoint> spreading;
     private final RateTable<Endpoint> control;
 
-    /** @param peers the most known peers */
+    /**
+     * Creates a limiter.
+     *
+     * @param peers the maximum number of known peers
+     */
     public ReceiveRates(Rate ofSpreading, Rate ofControl, int peers) {
         int endpoints = Math.min(4 * peers, Math.max(ENDPOINTS_MAX, peers));
         spreadingOfStrangers = ofSpreading.table(1, endpoints);
@@ -29,14 +36,14 @@ public final class ReceiveRates {
         control = ofControl.table(CONNECTED_FACTOR, endpoints);
     }
 
-    /** Whether a datagram is taken; counts it if so. */
+    /** Returns whether a datagram is accepted, and counts it if so. */
     public boolean take(Endpoint from, boolean connected, boolean spreads, long nowNs) {
         RateTable<Endpoint> ofStrangers = spreads ? spreadingOfStrangers : controlOfStrangers;
         RateTable<Endpoint> ofConnected = spreads ? spreading : control;
         return (connected ? ofConnected : ofStrangers).take(from, 1, nowNs);
     }
 
-    /** Gives back the memory of endpoints that may send as much as new ones. */
+    /** Removes the entries of endpoints whose allowance has fully recovered. */
     public void expire(long nowNs) {
         spreadingOfStrangers.expire(nowNs);
         controlOfStrangers.expire(nowNs);

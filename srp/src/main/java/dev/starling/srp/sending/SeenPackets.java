@@ -5,20 +5,25 @@ import dev.starling.tables.ExpiringMap;
 import java.util.List;
 
 /**
- * Remembers packet ids for a while, so that a packet that comes again is dropped (docs/protocol/srp.md §9). The
- * reference counts in ticks; here each id has a moment.
+ * Remembers packet ids for a limited time, so that duplicates are dropped (docs/protocol/srp.md §9). The reference
+ * implementation counts ticks, whereas here each id has an expiry time.
  *
- * <p>Capped; when there is no room the id that would be forgotten first is forgotten early. Ids that are kept for a tick
- * or two, for minutes and for hours have parts of their own: in one part, a flood of the long ones would leave the short
- * ones a single place to take turns in.
+ * <p>The set is bounded, and evicts the id that would expire first. Ids that are remembered for a tick or two, for
+ * minutes and for hours are in separate partitions. In a single partition, a flood of long-lived ids would leave only
+ * one slot for all short-lived ones.
  */
 public final class SeenPackets {
     private static final long SECOND = 1_000_000_000L;
 
-    /** One tick or two: everything that is not a message. */
+    /**
+     * The limit of the short partition, for the ids of all packets other than messages, which last one or two ticks.
+     */
     private static final long SHORT_NS = 90 * SECOND;
 
-    /** The six ticks of a message that may still be on its way; what is kept for longer guards against replays. */
+    /**
+     * The limit of the middle partition, for the six ticks in which a message may still be in flight. Longer-lived ids
+     * protect against replays.
+     */
     private static final long MIDDLE_NS = 1800 * SECOND;
 
     private final ExpiringMap<Bytes, Boolean> shortly;
@@ -27,7 +32,12 @@ public final class SeenPackets {
     private final List<ExpiringMap<Bytes, Boolean>> parts;
     private long latestNs;
 
-    /** @param capacity the most ids, of which one eighth for ticks, three for minutes and four for hours; at least 8 */
+    /**
+     * Creates an empty set.
+     *
+     * @param capacity the maximum number of ids, at least 8; the short, middle and long partitions get one, three and
+     *     four eighths
+     */
     public SeenPackets(int capacity) {
         shortly = new ExpiringMap<>(capacity / 8);
         middling = new ExpiringMap<>(capacity * 3 / 8);
@@ -35,7 +45,7 @@ public final class SeenPackets {
         parts = List.of(middling, shortly, lasting);
     }
 
-    /** Whether the id is to be dropped. */
+    /** Returns whether the id has been seen, so that its packet should be dropped. */
     public boolean contains(Bytes id, long nowNs) {
         latestNs = Math.max(latestNs, nowNs);
         for (ExpiringMap<Bytes, Boolean> part : parts) {
@@ -47,20 +57,20 @@ public final class SeenPackets {
     }
 
     /**
-     * Drops the id from now on until {@code untilNs}; a later end from before stays. How long that is, is judged by the
-     * latest moment at which this was asked.
+     * Remembers the id until {@code untilNs}, unless it already has a later expiry. The partition is chosen relative to
+     * the latest time that this set has seen.
      */
     public void remember(Bytes id, long untilNs) {
         long remainingNs = untilNs - latestNs;
         ExpiringMap<Bytes, Boolean> part =
                 remainingNs <= SHORT_NS ? shortly : remainingNs <= MIDDLE_NS ? middling : lasting;
-        // Any moment will do as "now": an entry that is over has an earlier end than the one that is asked for.
+        // Any time works as "now", because an expired entry ends earlier than the requested time.
         if (!part.extend(id, untilNs, Long.MIN_VALUE)) {
             part.put(id, Boolean.TRUE, untilNs);
         }
     }
 
-    /** Gives back the memory of ids whose time is over. */
+    /** Removes the expired ids. */
     public void expire(long nowNs) {
         latestNs = Math.max(latestNs, nowNs);
         for (ExpiringMap<Bytes, Boolean> part : parts) {
@@ -68,12 +78,15 @@ public final class SeenPackets {
         }
     }
 
-    /** When {@link #expire} next finds something, or {@link dev.starling.core.Env#NEVER}. */
+    /** Returns the time at which the next id expires, or {@link dev.starling.core.Env#NEVER}. */
     long nextExpiryNs() {
         return Math.min(shortly.nextExpiryNs(), Math.min(middling.nextExpiryNs(), lasting.nextExpiryNs()));
     }
 
-    /** Entries kept, among them such as are over but not yet swept out; an id may have one in each part. */
+    /**
+     * Returns the number of entries, including expired ones that have not been removed. An id may have an entry in each
+     * partition.
+     */
     int size() {
         return shortly.size() + middling.size() + lasting.size();
     }

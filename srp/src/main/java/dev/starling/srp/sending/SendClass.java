@@ -1,26 +1,38 @@
 package dev.starling.srp.sending;
 
-/** What a datagram is to the {@link SendQueue}; the first class goes first, the last is dropped first. */
+/**
+ * The priority class of a datagram in the {@link SendQueue}. The first class is sent first, and the last is dropped
+ * first.
+ */
 public enum SendClass {
-    /** Answers, pings, joins, introductions, summaries, queries: small, and everything else depends on them. */
+    /**
+     * Responses, pings, JOINs, introductions, summaries and queries. They are small, and all other traffic depends on
+     * them.
+     */
     CONTROL,
     /** Messages to one peer. */
     STREAM,
-    /** Messages to all peers, on their way through the network. */
+    /** Single-packet messages that are multicast through the network. */
     PUBLISH,
-    /** The same where they are parts of a large one, for which no word has to wait. */
+    /** Fragments of a large multicast message, which must not delay short messages. */
     FRAGMENT,
-    /** Packets handed over after a comparison of caches: many, and patient. */
+    /** Packets pushed after a cache comparison, which are numerous and not urgent. */
     SYNC,
-    /** One byte to a random port, to open it (docs/protocol/srp.md §6). Has a budget of its own besides. */
+    /**
+     * A single byte that opens a NAT mapping to a random port (docs/protocol/srp.md §6). This class also has its own
+     * rate limit.
+     */
     OPENER;
 
     private static final SendClass[] ALL = values();
 
-    /** How many there are. */
+    /** The number of classes. */
     static final int COUNT = ALL.length;
 
-    /** Whether it waits for the {@link Pace} of its path; what measures and keeps the path does not. */
+    /**
+     * Returns whether this class is subject to the {@link Pace} of its path. Packets that measure or maintain the path
+     * are not.
+     */
     boolean isPaced() {
         return this != CONTROL && this != OPENER;
     }

@@ -8,20 +8,20 @@ import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting datagrams of one class: a queue for each destination, and the destinations in the order of their turns. The
- * same datagrams are also linked by age across destinations, so that the oldest of all is found at once.
+ * The queued datagrams of one class, with one queue per destination and round-robin among the destinations. The
+ * datagrams are also linked by age across destinations, so the oldest is found in constant time.
  */
 final class SendLane {
-    /** Where datagrams wait to go; exists as long as any does. Ends, as an expiring thing, when it may be sent to. */
+    /** A destination with queued datagrams. Its expiry time is the time at which it may be sent to again. */
     static final class Destination extends Expiring {
         final Endpoint key;
 
-        /** By class; null where nothing has waited yet. */
+        /** The flows by class. An element is null until a datagram of its class is queued. */
         final @Nullable Flow[] flows = new @Nullable Flow[SendClass.COUNT];
 
         int waiting;
 
-        /** While it is blocked: whether that is by the pace of its path, which control packets do not keep to. */
+        /** Whether a blocked destination is blocked by congestion control, which does not apply to control packets. */
         boolean byPace;
 
         Destination(Endpoint key, long order) {
@@ -29,19 +29,19 @@ final class SendLane {
             this.key = key;
         }
 
-        /** How many datagrams of this class wait. */
+        /** Returns the number of queued datagrams of this class. */
         int waiting(int index) {
             Flow flow = flows[index];
             return flow == null ? 0 : flow.items.size();
         }
 
-        /** Whether it has had its rate and waits in the queue's heap. */
+        /** Returns whether the destination has exhausted its rate and waits in the queue's heap. */
         boolean blocked() {
             return inHeap();
         }
     }
 
-    /** The datagrams of one class to one destination. */
+    /** The queued datagrams of one class for one destination. */
     static final class Flow {
         final Destination destination;
         private final Deque<Item> items = new ArrayDeque<>(4);
@@ -51,7 +51,7 @@ final class SendLane {
         }
     }
 
-    /** A datagram that waits. */
+    /** A queued datagram. */
     static final class Item {
         final int socket;
         final Endpoint to;
@@ -70,7 +70,7 @@ final class SendLane {
 
     private final SendClass of;
     private final int index;
-    /** Flows whose destinations may be sent to, in the order of their turns. Never iterated, so hashes do not matter. */
+    /** The flows whose destinations may be sent to, in round-robin order. Hash codes do not affect that order. */
     private final LinkedHashSet<Flow> turns = new LinkedHashSet<>(2);
 
     private @Nullable Item oldest;
@@ -91,12 +91,14 @@ final class SendLane {
         return waiting;
     }
 
-    /** Whether some destination has its turn. */
+    /** Returns whether any destination may be sent to. */
     boolean ready() {
         return !turns.isEmpty();
     }
 
-    /** How many datagrams of other classes have gone first since this class last had one and was ready. */
+    /**
+     * Returns how many datagrams of other classes have been sent while this class was ready, since it last sent one.
+     */
     int passedOver() {
         return passedOver;
     }
@@ -105,7 +107,7 @@ final class SendLane {
         passedOver++;
     }
 
-    /** Adds a datagram behind all others. */
+    /** Appends a datagram. */
     void add(Destination destination, Item item) {
         Flow flow = destination.flows[index];
         if (flow == null) {
@@ -128,12 +130,12 @@ final class SendLane {
         }
     }
 
-    /** The destination whose turn it is. */
+    /** Returns the next destination in round-robin order. */
     Destination first() {
         return turns.getFirst().destination;
     }
 
-    /** Takes the next datagram of the destination whose turn it is, which then queues up behind the others. */
+    /** Removes the next datagram of the next destination, and moves that destination to the end of the rotation. */
     Item takeFirst() {
         Flow flow = turns.removeFirst();
         passedOver = 0;
@@ -144,11 +146,13 @@ final class SendLane {
         return item;
     }
 
-    /** Drops the oldest datagram to a destination, or of all when it is null; returns where it would have gone. */
+    /**
+     * Drops the oldest datagram for a destination, or the oldest of all if that is null, and returns its destination.
+     */
     Destination dropOldest(@Nullable Destination within) {
         Flow flow = within != null ? within.flows[index] : oldest == null ? null : oldest.flow;
         if (flow == null) {
-            throw new IllegalStateException("nothing waits");
+            throw new IllegalStateException("there is no queued datagram to drop");
         }
         take(flow);
         if (flow.items.isEmpty()) {
@@ -174,7 +178,7 @@ final class SendLane {
         return item;
     }
 
-    /** The destination has had its rate: no turns until it is resumed. */
+    /** Takes a destination that has exhausted its rate out of the rotation until it is resumed. */
     void suspend(Destination destination) {
         Flow flow = destination.flows[index];
         if (flow != null && (of.isPaced() || !destination.byPace)) {

@@ -12,58 +12,65 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams on their way out: paced in all, for each destination and by what its path takes, by class, in turn among the destinations of a
- * class, from a bounded queue (docs/protocol/srp.md §11 and §20).
+ * The bounded queue of outgoing datagrams (docs/protocol/srp.md §11 and §20). It applies a total rate limit, a limit
+ * per destination and congestion control, schedules by class, and serves the destinations of a class round-robin.
  *
- * <p>A higher class goes first, except that a class that is passed over {@value #PASSED_OVER_MAX} times has one datagram
- * in between: nothing starves. When the queue is full, or one destination's part of it, the oldest datagram of the
- * lowest class is dropped, which may be the new one; control packets are lost only when nothing else is left to lose.
+ * <p>A higher class is sent first, but a class that has been skipped {@value #PASSED_OVER_MAX} times sends one
+ * datagram, so no class starves. When the queue or one destination's share of it is full, the oldest datagram of the
+ * lowest class is dropped, which may be the new one. Control packets are dropped only if nothing else is queued.
  *
- * <p>Use {@link #send} for each datagram, {@link #drain} once at the end of a reaction, and {@link #nextNs} as a
- * deadline. While nothing waits and the rates allow, a datagram goes straight through.
+ * <p>Call {@link #send} for each datagram and {@link #drain} once after handling each input, and use {@link #nextNs} as
+ * a deadline. If nothing is queued and the rates allow it, a datagram is sent immediately.
  */
 public final class SendQueue {
-    /** Datagrams that may leave at once, in all. */
+    /** The total burst size in datagrams. */
     public static final int BURST = 128;
 
-    /** Datagrams that may leave at once to one endpoint. */
+    /** The burst size for one endpoint in datagrams. */
     static final int BURST_PER_PEER = 64;
 
-    /** How often a class is passed over before it has one datagram in between. */
+    /** The number of times that a class is skipped before it sends one datagram. */
     static final int PASSED_OVER_MAX = 32;
 
-    /** One destination may hold this part of the queue: the fragments of a whole message of 1 MiB, by default. */
+    /**
+     * The divisor that gives one destination's share of the queue. By default, the share holds all fragments of a 1 MiB
+     * message.
+     */
     private static final int DESTINATION_SHARE = 4;
 
     private static final int CONTROL_SHARE = 32;
     private static final int RATES_MAX = 4096;
     private static final int OPENER_BURST_SHARE = 4;
 
-    /** Openers leave in handfuls: waking up for each would cost more than sending it. */
+    /** The batch size for port openers. Waking up for each one would cost more than sending it. */
     private static final int OPENERS_TOGETHER = 16;
 
     /**
-     * A datagram that had to go.
+     * A datagram that was dropped because the queue was full.
      *
      * @param of its class
-     * @param newcomer whether it is the one that was to be queued; otherwise that one waits now
+     * @param newcomer whether it is the datagram that was being added; otherwise that one is now queued
      */
     public record Loss(SendClass of, boolean newcomer) {}
 
-    /** Takes what leaves. */
+    /** The callback that transmits datagrams. */
     @FunctionalInterface
     public interface Sink {
-        /** @param data given away */
+        /**
+         * Transmits a datagram.
+         *
+         * @param data the bytes, whose ownership passes to the sink
+         */
         void send(int socket, Endpoint to, byte[] data);
     }
 
     /**
-     * How much may wait and leave.
+     * The capacity and rates of a queue.
      *
-     * @param waiting datagrams waiting in all
-     * @param perSecond datagrams a second in all
-     * @param perSecondPerPeer datagrams a second to one endpoint
-     * @param openers those of one traversal, which leave in less than half a second
+     * @param waiting the maximum total number of queued datagrams
+     * @param perSecond the total number of datagrams per second
+     * @param perSecondPerPeer the number of datagrams per second to one endpoint
+     * @param openers the number of port openers in one traversal, which are sent within half a second
      */
     public record Limits(int waiting, int perSecond, int perSecondPerPeer, int openers) {}
 
@@ -76,15 +83,15 @@ public final class SendQueue {
     private final @Nullable Paces paces;
     private final SendLane[] lanes = new SendLane[SendClass.COUNT];
     private final long[] dropped = new long[SendClass.COUNT];
-    // Looked up, never iterated.
+    // This map is never iterated.
     private final Map<Endpoint, Destination> destinations = new HashMap<>();
-    /** Destinations that have had their rate. */
+    /** The destinations that have exhausted their rate. */
     private final ExpiryHeap<Destination> blocked = new ExpiryHeap<>();
 
     private int waiting;
     private long order;
 
-    /** One that keeps to its limits alone, whatever the paths take. */
+    /** Creates a queue that applies only its rate limits, without congestion control. */
     public SendQueue(Limits limits) {
         this(limits, null);
     }
@@ -95,7 +102,7 @@ public final class SendQueue {
         destinationMax = Math.max(1, max / DESTINATION_SHARE);
         total = TokenBucket.perSecond(limits.perSecond(), BURST);
         rates = RateTable.perSecond(limits.perSecondPerPeer(), BURST_PER_PEER, RATES_MAX);
-        // All ports of one traversal open in less than half a second: the other side tries for two.
+        // All ports of one traversal open within half a second, because the remote peer tries for two seconds.
         openers = TokenBucket.perSecond(2L * limits.openers(), Math.max(1, limits.openers() / OPENER_BURST_SHARE));
         openersTogether = Math.clamp(limits.openers() / OPENER_BURST_SHARE, 1, OPENERS_TOGETHER);
         for (int i = 0; i < lanes.length; i++) {
@@ -104,10 +111,10 @@ public final class SendQueue {
     }
 
     /**
-     * Sends a datagram now if nothing is before it and the rates allow, otherwise enqueues it.
+     * Sends a datagram immediately if nothing is ahead of it and the rates allow it, and otherwise queues it.
      *
-     * @param data given away
-     * @return what was lost because the queue is full; null for nothing
+     * @param data the bytes, whose ownership passes to the queue
+     * @return the datagram dropped because the queue was full, or null
      */
     @Nullable
     public Loss send(Endpoint to, int socket, byte[] data, SendClass as, long nowNs, Sink sink) {
@@ -133,7 +140,7 @@ public final class SendQueue {
                 && !destinations.containsKey(to);
     }
 
-    /** Whether anything waits that its destination would take now. */
+    /** Returns whether any datagram other than a port opener is queued for a destination that could take it now. */
     public boolean anyReadyButOpeners() {
         for (SendLane lane : lanes) {
             if (lane.of() != SendClass.OPENER && lane.ready()) {
@@ -143,7 +150,10 @@ public final class SendQueue {
         return false;
     }
 
-    /** Empties the queue, whatever the rates: the first so many for each destination are sent, without openers. Returns how many messages were not. */
+    /**
+     * Empties the queue regardless of the rates. It sends up to {@code maxPerDestination} datagrams per destination and no
+     * port openers, and returns the number of message datagrams that it dropped.
+     */
     public int flush(int mostForOne, Sink sink) {
         resume(Env.NEVER);
         Map<Endpoint, Integer> sent = new HashMap<>();
@@ -164,14 +174,14 @@ public final class SendQueue {
     }
 
     /**
-     * Puts a datagram behind the others of its class and destination.
+     * Appends a datagram to the queue of its class and destination.
      *
-     * @param data given away
-     * @return what was lost because the queue is full; null for nothing
+     * @param data the bytes, whose ownership passes to the queue
+     * @return the datagram dropped because the queue was full, or null
      */
     @Nullable
     public Loss enqueue(Endpoint to, int socket, byte[] data, SendClass as) {
-        // Openers go to hundreds of ports of one address: that is one destination.
+        // Port openers go to hundreds of ports of one address, which count as one destination.
         Endpoint key = as == SendClass.OPENER ? new Endpoint(to.ip(), 0) : to;
         Destination destination = destinations.get(key);
         boolean destinationFull = destination != null && destination.waiting >= destinationMax;
@@ -191,14 +201,14 @@ public final class SendQueue {
         return loss;
     }
 
-    /** The lowest class of which something waits, for one destination or for any. */
+    /** Returns the lowest class with queued datagrams, for one destination or, if that is null, for any. */
     private SendClass lowest(@Nullable Destination within) {
         for (int i = SendClass.COUNT - 1; i >= 0; i--) {
             if (within == null ? lanes[i].waiting() > 0 : within.waiting(i) > 0) {
                 return SendClass.of(i);
             }
         }
-        throw new IllegalStateException("full of nothing");
+        throw new IllegalStateException("the queue is full but holds no datagram");
     }
 
     private void add(Endpoint key, Item item, SendClass as) {
@@ -211,7 +221,7 @@ public final class SendQueue {
         waiting++;
     }
 
-    /** One datagram to this destination waits no longer. */
+    /** Updates the accounting after a datagram for this destination has left the queue. */
     private void gone(Destination destination) {
         waiting--;
         if (destination.waiting == 0) {
@@ -222,7 +232,7 @@ public final class SendQueue {
         }
     }
 
-    /** Sends all that may go now. */
+    /** Sends all datagrams that the rates allow now. */
     public void drain(long nowNs, Sink sink) {
         resume(nowNs);
         while (waiting > 0 && total.has(1, nowNs)) {
@@ -246,7 +256,7 @@ public final class SendQueue {
         }
     }
 
-    /** The class whose turn it is; null when nothing may go. */
+    /** Returns the lane to send from next, or null if nothing may be sent. */
     private @Nullable SendLane next(long nowNs) {
         SendLane first = null;
         for (SendLane lane : lanes) {
@@ -285,7 +295,7 @@ public final class SendQueue {
                 paces != null && destination.byPace ? paces.nextNs(destination.key) : rates.nextNs(destination.key, 1));
     }
 
-    /** A ping that measures a path has been answered; see {@link Pace#answered}. */
+    /** Handles the pong of a ping that measures a path (see {@link Pace#answered}). */
     public void answered(Endpoint from, Pace.Mark mark, long count, long nowNs) {
         mark.of().answered(mark, count, nowNs);
         Destination destination = destinations.get(from);
@@ -294,7 +304,7 @@ public final class SendQueue {
         }
     }
 
-    /** Nobody is at this endpoint any more: drops the messages that wait for it, and returns how many they were. */
+    /** Drops the messages queued for an endpoint that no longer has a peer, and returns their number. */
     public int abandon(Endpoint to) {
         if (paces != null) {
             paces.forget(to);
@@ -322,7 +332,10 @@ public final class SendQueue {
         }
     }
 
-    /** When {@link #drain} next sends something; may lie in the past. {@link Env#NEVER} when nothing waits. */
+    /**
+     * Returns the time at which {@link #drain} can next send, which may be in the past, or {@link Env#NEVER} if the
+     * queue is empty.
+     */
     public long nextNs() {
         if (waiting == 0) {
             return Env.NEVER;
@@ -338,14 +351,17 @@ public final class SendQueue {
         return Math.max(nextNs, total.nextNs(1));
     }
 
-    /** How many more datagrams this endpoint's part of the queue takes before one is dropped. */
+    /** Returns how many more datagrams for this endpoint can be queued before one is dropped. */
     int room(Endpoint to) {
         Destination destination = destinations.get(to);
         int waitingThere = destination == null ? 0 : destination.waiting;
         return Math.max(0, Math.min(max - waiting, destinationMax - waitingThere));
     }
 
-    /** How many more of a class it takes before one of that class, or a higher one, is dropped; some places are left to control packets. */
+    /**
+     * Returns how many more datagrams of a class can be queued for this endpoint before one of that or a higher class
+     * is dropped. Some capacity is reserved for control packets.
+     */
     public int room(Endpoint to, SendClass as) {
         int inAll = max;
         for (int i = 0; i <= as.ordinal(); i++) {
@@ -354,17 +370,17 @@ public final class SendQueue {
         return Math.min(inAll, destinationMax - waiting(to, as)) - destinationMax / CONTROL_SHARE;
     }
 
-    /** Datagrams that wait. */
+    /** Returns the number of queued datagrams. */
     public int waiting() {
         return waiting;
     }
 
-    /** Datagrams of one class that wait. */
+    /** Returns the number of queued datagrams of one class. */
     public int waiting(SendClass of) {
         return lanes[of.ordinal()].waiting();
     }
 
-    /** Datagrams that wait for one endpoint, of this class and those that go before it. */
+    /** Returns the number of datagrams queued for one endpoint in this and all higher classes. */
     public int waiting(Endpoint to, SendClass upTo) {
         Destination destination = destinations.get(to);
         int count = 0;
@@ -374,12 +390,12 @@ public final class SendQueue {
         return count;
     }
 
-    /** Datagrams of one class dropped so far because the queue was full. */
+    /** Returns the number of datagrams of one class that were dropped because the queue was full. */
     long dropped(SendClass of) {
         return dropped[of.ordinal()];
     }
 
-    /** Gives back the memory of endpoints that nothing has gone to lately. */
+    /** Removes the state of idle endpoints. */
     public void expire(long nowNs) {
         rates.expire(nowNs);
         if (paces != null) {
@@ -387,7 +403,7 @@ public final class SendQueue {
         }
     }
 
-    /** Forgets all that waits. */
+    /** Discards all queued datagrams. */
     void clear() {
         destinations.clear();
         blocked.clear();

@@ -1,13 +1,14 @@
 /**
- * What may leave a peer, and in which order (docs/protocol/srp.md §11 and §16). It sees addresses and bytes, no packets.
+ * The send path of a peer, which decides which datagrams may be sent and in which order (docs/protocol/srp.md §11 and
+ * §16). This package deals with addresses and bytes, not with packets.
  *
  * <pre>
- *   NamedAddresses ──► AddressBudget ──► SendQueue ──► out
- *   (may it go there)  (so much of it)   (in turn: SendClass, a SendLane for each)
+ *   DestinationFilter ──► AmplificationLimiter ──► SendQueue ──► socket
+ *   (allowed addresses)   (allowed volume)         (order: one SendLane per SendClass)
  * </pre>
  *
- * {@link dev.starling.srp.sending.SeenPackets} says what was here before, {@link dev.starling.srp.sending.ReferenceQuota} what a
- * reference peer still takes.
+ * <p>{@link dev.starling.srp.sending.SeenPackets} detects duplicates, and
+ * {@link dev.starling.srp.sending.ReferenceQuota} tracks how many packets a reference peer still accepts.
  */
 @NullMarked
 package dev.starling.srp.sending;

@@ -5,36 +5,44 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With whom a peer compares while it lacks much (docs/protocol/srp.md §18). Each neighbour would hand over the same packets in the same order, so one is
- * the source and the others wait. Not for ever: a source may be slow, promise what it does not have, or hand over junk without end.
+ * Decides with which neighbours a peer compares caches while it lacks many packets (docs/protocol/srp.md §18). Every
+ * neighbour would push the same packets in the same order, so one becomes the source and the others are deferred. They
+ * are deferred only for a limited time, because a source may be slow, claim packets that it lacks, or push junk
+ * endlessly.
  */
 public final class CatchUp {
     private static final long MS = 1_000_000L;
 
-    /** So many packets are much: that a neighbour has more, or that were handed over in a row. */
+    /** The number of packets that counts as many, both for a neighbour's lead and for a run of pushed packets. */
     private static final int MUCH = 32;
 
-    /** So long a source has for its first packets, and for each further one. */
+    /** The timeout for a source's first packets. The next constant is the timeout for each further packet. */
     private static final long FIRST_NS = 1000 * MS;
 
     private static final long NEXT_NS = 300 * MS;
 
-    /** So long after a source was taken there may be another. */
+    /** The minimum time after selecting a source before another may be selected. */
     private static final long ANOTHER_NS = 4000 * MS;
 
-    /** While packets flow, one in so many of those who have about as many as we is compared with: it may lack one of ours. */
+    /**
+     * While packets are flowing, one in this many neighbours with a similar cache size is still compared with, because
+     * it may lack a local packet.
+     */
     private static final int EQUALS_EVERY = 8;
 
     private @Nullable Bytes source;
     private long takenNs = Long.MIN_VALUE;
 
-    /** Apart from {@link #takenNs}, which whoever asks can renew. */
+    /**
+     * The time at which a neighbour drawn by this peer was last admitted. It is separate from {@link #takenNs}, which
+     * any requesting peer can renew.
+     */
     private long drawnNs = Long.MIN_VALUE;
 
     private int inRow;
     private long gainedNs = Long.MIN_VALUE;
 
-    /** A packet that was handed over is new. */
+    /** Records that a pushed packet was new. */
     public void gained(long nowNs) {
         inRow = hasGainedSince(nowNs - NEXT_NS) ? Math.min(inRow + 1, MUCH) : 1;
         gainedNs = nowNs;
@@ -45,10 +53,11 @@ public final class CatchUp {
     }
 
     /**
-     * Whether to compare with this neighbour now.
+     * Returns whether to compare with this neighbour now.
      *
-     * @param ahead how many packets more than we it says that it has
-     * @param drawn whether we have chosen it: among those who ask, an attacker would always be the first
+     * @param ahead the number of packets by which its claimed cache size exceeds the local one
+     * @param drawn whether this peer chose the neighbour; among the neighbours that request a comparison, an attacker
+     *     would always be first
      */
     public boolean admits(Bytes peerId, long ahead, boolean drawn, long nowNs, RandomGenerator random) {
         boolean flowing = nowNs < flowEndNs();
@@ -72,7 +81,7 @@ public final class CatchUp {
         return source != null && source.equals(peerId);
     }
 
-    /** From when on nobody has to wait, unless more packets come. */
+    /** Returns the time from which no neighbour is deferred, unless more packets arrive. */
     public long freeNs() {
         return inRow == MUCH && gainedNs > takenNs ? flowEndNs() : Math.max(0, takenNs + FIRST_NS);
     }

@@ -8,15 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ids in the order of their coming, with their first 16 bytes side by side. A {@link Sketch} reads those of a whole cache, and would else wait for
- * memory three times at each.
+ * A list of packet ids in insertion order, with their first 16 bytes packed into a contiguous array. A {@link Sketch}
+ * reads the ids of a whole cache, and would otherwise incur three cache misses for each.
  */
 public final class IdRow {
-    /** Null where one has gone since the row was last closed up. */
+    /** The ids. An element is null if its id was removed since the last compaction. */
     private @Nullable Bytes[] ids = {};
 
     private long[] numbers = {};
-    /** Two for each id. */
+    /** The first 16 bytes of each id, as two longs. */
     private long[] halves = {};
 
     private int end;
@@ -28,7 +28,11 @@ public final class IdRow {
         return row;
     }
 
-    /** @param number higher than all before */
+    /**
+     * Appends an id.
+     *
+     * @param number its sequence number, which must be higher than all earlier ones
+     */
     public void add(Bytes id, long number) {
         if (end == ids.length) {
             closeUp();
@@ -44,14 +48,18 @@ public final class IdRow {
         ids[end++] = id;
     }
 
-    /** @param number of one that is there */
+    /**
+     * Removes an id.
+     *
+     * @param number the sequence number of an id in the list
+     */
     public void remove(long number) {
-        // A full cache lets go of its oldest.
+        // Fast path: a full cache evicts its oldest packet.
         ids[numbers[gone] == number ? gone : Arrays.binarySearch(numbers, 0, end, number)] = null;
         gone++;
     }
 
-    /** Returns how many there are; those have the places from 0 on until the next change. */
+    /** Compacts the list and returns its size. The ids then have consecutive indexes from 0 until the next change. */
     int closeUp() {
         if (gone > 0) {
             int to = 0;

@@ -8,51 +8,53 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a SYNC that only Starling peers send each other (docs/protocol/srp.md §18): the receiver's token, a kind, and what the kind
- * has. Integers are big-endian.
+ * A note: the body of a SYNC packet that only Starling peers exchange (docs/protocol/srp.md §18). It consists of the
+ * token that the receiver issued, a kind, and the fields of that kind. Integers are big-endian.
  */
 public sealed interface Note {
-    /** In usr3 of a SYNC: its body is a note. */
+    /** In usr3 of a SYNC, marks its body as a note. */
     Bytes MARK = Bytes.of((byte) 2);
 
-    /** The length of a token. */
+    /** The length of a token in bytes. */
     int TOKEN_BYTES = 6;
 
-    /** The most symbols of one note. */
+    /** The maximum number of symbols in one note. */
     int SYMBOLS_MAX = 124;
 
-    /** The most names of one note. */
+    /** The maximum number of short ids in one note. */
     int NAMES_MAX = 200;
 
     /**
-     * What the sender's cache is like.
+     * A description of the sender's cache.
      *
-     * @param answer whether it answers a probe, and so is not answered with one
-     * @param hash the first bytes of the summary's hash
+     * @param answer whether it responds to a probe and therefore must not be answered with another
+     * @param hash the first bytes of the cache's summary hash
      */
     record Probe(boolean answer, long hash, int packets, Bytes tally) implements Note {}
 
     /**
-     * Some symbols of the cache with this hash.
+     * A range of the sketch symbols of the cache with this hash.
      *
-     * @param from the number of the first one
-     * @param end up to which number this and the following notes go
+     * @param from the index of the first symbol in this note
+     * @param end the end index of the batch that this and the following notes carry
      */
     record Symbols(long salt, long hash, int from, int end, List<Long> symbols) implements Note {}
 
-    /** Asks for further symbols of the cache with this hash; if it has changed, for all up to {@code end}. */
+    /**
+     * A request for more symbols of the cache with this hash, or for all up to {@code end} if the cache has changed.
+     */
     record More(long salt, long hash, int from, int end) implements Note {}
 
-    /** Asks for the packets of these names. */
+    /** A request for the packets with these short ids. */
     record Want(long salt, List<Long> names) implements Note {}
 
-    /** The receiver is to pass on every new packet to the sender, or no longer. */
+    /** Asks the receiver to start or stop forwarding every new packet to the sender. */
     record Feed(boolean on) implements Note {}
 
-    /** The sender does so. */
+    /** Confirms that the sender forwards every new packet to the receiver. */
     record Feeding() implements Note {}
 
-    /** The bytes of this note for the peer that has told this token. */
+    /** Encodes this note for the peer that issued the token. */
     default Bytes encode(long token) {
         ByteBuffer out = ByteBuffer.allocate(size());
         put(out, token, TOKEN_BYTES);
@@ -91,12 +93,12 @@ public sealed interface Note {
         return TOKEN_BYTES + 1 + body;
     }
 
-    /** The token that a body begins with; 0 for one that is too short. */
+    /** Returns the token at the start of a body, or 0 if the body is too short. */
     static long tokenOf(Bytes body) {
         return body.length() < TOKEN_BYTES ? 0 : get(ByteBuffer.wrap(body.shared()), TOKEN_BYTES);
     }
 
-    /** Null for a body that is cut short, too long, or of no known kind. Never throws. */
+    /** Decodes a note. Returns null if the body is truncated, too long or of an unknown kind. It never throws. */
     static @Nullable Note decode(Bytes body) {
         ByteBuffer in = ByteBuffer.wrap(body.shared());
         try {

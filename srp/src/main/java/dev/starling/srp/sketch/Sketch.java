@@ -13,41 +13,50 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of packet ids as a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh 2024): an endless row of symbols, of which
- * some 1.4 for each id that two sets do not share tell these ids.
+ * A set of packet ids encoded as a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh 2024). The encoding is
+ * an infinite sequence of symbols, and about 1.4 symbols per differing id suffice to recover the difference of two
+ * sets.
  *
- * <p>An id counts by a <em>name</em> of 40 bits that depends on a salt, so that nobody can make ids that collide. Its word is the name and 24
- * bits of the name's hash; symbol i is the exclusive or of the words that fall into it, each with the chance 1 / (1 + i/2). The paper's symbols also
- * count their words, to tell on which side one is: here the decoder looks into its own set, and a symbol has eight bytes.
+ * <p>Each id is represented by a salted 40-bit <em>short id</em> (a "name" in docs/protocol/srp.md), so an attacker
+ * cannot construct colliding ids. Its <em>word</em> is the short id plus a 24-bit checksum. Symbol i is the XOR of the
+ * words mapped to it, each with probability 1 / (1 + i/2). The paper's symbols also count their words to determine
+ * which side holds one. Here the decoder checks its own set instead, so a symbol takes eight bytes.
  */
 public final class Sketch {
-    /** The length of a name. */
+    /** The length of a short id in bytes. */
     public static final int NAME_BYTES = 5;
 
     private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * NAME_BYTES;
     private static final int SIEVE_HOLES = 1 << 12;
-    /** So many words go through their symbols side by side: a word's steps wait for each other, those of several do not. */
+    /**
+     * The number of words that are encoded in one batch. The steps of one word depend on each other, but those of
+     * different words can be pipelined.
+     */
     private static final int ABREAST = 256;
 
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
     /**
-     * What only one of two sets has.
+     * The symmetric difference of two sets.
      *
-     * @param ours the ids that only we have
-     * @param theirs the names of those that only the other has
+     * @param ours the ids that only the local set has
+     * @param theirs the short ids that only the remote set has
      */
     public record Difference(List<Bytes> ours, List<Long> theirs) {}
 
     private final IdRow ids;
     private final long[] names;
 
-    /** @param all ids of at least 16 bytes */
+    /**
+     * Creates a sketch of a collection.
+     *
+     * @param all ids of at least 16 bytes
+     */
     public Sketch(Collection<Bytes> all, long salt) {
         this(IdRow.of(all), salt);
     }
 
-    /** Holds until the row changes. */
+    /** Creates a sketch that is valid until the list changes. */
     public Sketch(IdRow ids, long salt) {
         this.ids = ids;
         names = new long[ids.closeUp()];
@@ -56,12 +65,15 @@ public final class Sketch {
         }
     }
 
-    /** How many symbols tell a difference in nineteen of twenty cases, when a {@link Tally} says that it has so many ids. */
+    /**
+     * Returns the number of symbols that decode a difference in 95 % of cases, given a {@link Tally} estimate of its
+     * size.
+     */
     public static int symbolsFor(int differences) {
         return 12 + (int) (2.5 * differences);
     }
 
-    /** The last step of SplitMix64. */
+    /** Applies the finalizer of SplitMix64. */
     private static long mix(long value) {
         long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
@@ -72,7 +84,7 @@ public final class Sketch {
         return name << CHECK_BITS | mix(name + STEP) >>> (Long.SIZE - CHECK_BITS);
     }
 
-    /** The first symbols. */
+    /** Returns the first {@code count} symbols. */
     public long[] symbols(int count) {
         long[] symbols = new long[count];
         long[] words = new long[Math.min(names.length, ABREAST)];
@@ -90,7 +102,10 @@ public final class Sketch {
         return symbols;
     }
 
-    /** Puts each word into the symbol where it is, and moves it on. Those that have not passed the end close up; returns how many. */
+    /**
+     * Adds each word to its current symbol and advances it. The words that have not passed the end are compacted, and
+     * their number is returned.
+     */
     private static int step(long[] words, int[] places, int going, int step, long[] symbols) {
         for (int i = 0; i < going; i++) {
             symbols[places[i]] ^= words[i];
@@ -101,20 +116,20 @@ public final class Sketch {
             int place = places[i];
             words[left] = words[i];
             places[left] = place;
-            // One where it is before the end, without a branch that no processor could foresee.
+            // Add one if the index is before the end, without an unpredictable branch.
             left += (place - symbols.length) >>> (Integer.SIZE - 1);
         }
         return left;
     }
 
-    /** The symbol that a word falls into behind this one, at its step 1, 2, …. */
+    /** Returns the index of the next symbol after {@code at} to which a word maps, in its step 1, 2, …. */
     private static int next(long word, int step, int at) {
         double uniform = ((mix(word + step * STEP) >>> 32) + 1) / 0x1p32;
         long gap = Math.max(1, (long) Math.ceil((at + 1.5) * (1 / Math.sqrt(uniform) - 1)));
         return (int) Math.min(Integer.MAX_VALUE, at + gap);
     }
 
-    /** Takes a word out of its symbols. */
+    /** Removes a word from all its symbols. */
     private static void toggle(long word, long[] symbols, Deque<Integer> changed) {
         for (int step = 1, at = 0; at < symbols.length; at = next(word, step++, at)) {
             symbols[at] ^= word;
@@ -123,9 +138,9 @@ public final class Sketch {
     }
 
     /**
-     * What differs from a set with these first symbols; null when they do not suffice.
+     * Decodes the difference to a set with these first symbols, or returns null if they do not suffice.
      *
-     * @param known which of them have come; without the first it cannot be said that nothing is left
+     * @param known the symbols that have arrived; the first symbol is required to confirm that decoding is complete
      */
     public @Nullable Difference against(long[] theirs, BitSet known) {
         long[] left = symbols(theirs.length);
@@ -139,7 +154,7 @@ public final class Sketch {
             int at = open.remove();
             long name = left[at] >>> CHECK_BITS;
             if (known.get(at) && left[at] != 0 && left[at] == word(name)) {
-                // Made-up symbols could tell the same names for ever.
+                // Crafted symbols could yield the same short ids forever.
                 if (!found.add(name) || found.size() > left.length) {
                     return null;
                 }
@@ -159,7 +174,7 @@ public final class Sketch {
         return new Difference(ours, List.copyOf(found));
     }
 
-    /** The ids that have these names. */
+    /** Returns the ids with these short ids. */
     public List<Bytes> named(Collection<Long> wanted) {
         Set<Long> set = new HashSet<>(wanted);
         BitSet sieve = sieve(set);
@@ -172,7 +187,7 @@ public final class Sketch {
         return found;
     }
 
-    /** Those of these names that no id has. */
+    /** Returns the given short ids that match no id in this set. */
     public List<Long> lacking(Collection<Long> wanted) {
         Set<Long> left = new LinkedHashSet<>(wanted);
         BitSet sieve = sieve(left);
@@ -184,7 +199,7 @@ public final class Sketch {
         return List.copyOf(left);
     }
 
-    /** Few names of a cache are wanted: this spares most others the look into a set. */
+    /** Builds a bit filter for a few wanted short ids, which avoids a set lookup for most others. */
     private static BitSet sieve(Set<Long> wanted) {
         BitSet sieve = new BitSet(SIEVE_HOLES);
         wanted.forEach(name -> sieve.set(hole(name)));

@@ -3,11 +3,12 @@ package dev.starling.srp.sketch;
 import dev.starling.core.Bytes;
 
 /**
- * Twenty counters from which the size of a difference is estimated (Alon, Matias, Szegedy 1996): each id adds 1 or −1 to one of them.
- * What two sets share cancels, and the squares of what is left sum up to the number of differing ids, give or take a third.
+ * Estimates the size of a set difference from twenty counters (Alon, Matias, Szegedy 1996), which docs/protocol/srp.md
+ * calls a tally. Each id adds 1 or −1 to one counter. Shared ids cancel out, and the sum of the squared remainders
+ * estimates the number of differing ids to within about a third.
  */
 public final class Tally {
-    /** Counters, of a byte each. */
+    /** The number of one-byte counters. */
     public static final int BYTES = 20;
 
     private final byte[] counters = new byte[BYTES];
@@ -29,7 +30,7 @@ public final class Tally {
         return Bytes.of(counters);
     }
 
-    /** About how many ids are in only one of this set and the one with these counters. */
+    /** Estimates the number of ids that are in only one of this set and the set with the given counters. */
     public int differences(Bytes other) {
         int sum = 0;
         for (int i = 0; i < BYTES; i++) {

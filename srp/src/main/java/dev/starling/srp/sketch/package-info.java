@@ -1,7 +1,8 @@
 /**
- * How Starling peers find the difference of two caches in one round trip (docs/protocol/srp.md §18): a {@link
- * dev.starling.srp.sketch.Tally} says about how large it is, a {@link dev.starling.srp.sketch.Sketch} of that size what it is, and {@link
- * dev.starling.srp.sketch.Note}s carry both.
+ * Set reconciliation, with which Starling peers find the difference of two caches in one round trip
+ * (docs/protocol/srp.md §18). A {@link dev.starling.srp.sketch.Tally} estimates the size of the difference, a
+ * {@link dev.starling.srp.sketch.Sketch} of that size recovers it, and {@link dev.starling.srp.sketch.Note} messages
+ * carry both.
  */
 @NullMarked
 package dev.starling.srp.sketch;

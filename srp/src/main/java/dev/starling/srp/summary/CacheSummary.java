@@ -8,24 +8,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer holds below a prefix of packet ids, as the body of a SYNC carries it (docs/protocol/srp.md §8).
+ * The summary of a peer's packets under an id prefix, as carried in the body of a SYNC (docs/protocol/srp.md §8).
  *
- * <p>On the wire: u8 count of prefix digits; the digits two a byte, after a zero digit when their count is odd; the
- * 20-byte hash; for each non-empty bucket in ascending order u8 index and 20-byte hash. The hash is carried, not
- * recomputed: whether it agrees with the buckets is the sender's affair and costs only the sender.
+ * <p>The wire format is a u8 count of prefix digits; the digits, two per byte, after a zero digit if their count is
+ * odd; the 20-byte hash; and a u8 index and a 20-byte hash for each non-empty bucket in ascending order. The received
+ * hash is not checked against the buckets, because an inconsistency harms only the sender.
  *
  * @param prefix 0…64 lower-case hexadecimal digits
- * @param hash 20 bytes: SHA-1 over the hexadecimal text of the non-empty buckets' hashes, one after another
- * @param buckets 16 hashes of 20 bytes, by the digit that follows the prefix; null where nothing is held
+ * @param hash the 20-byte SHA-1 over the concatenated hexadecimal hashes of the non-empty buckets
+ * @param buckets 16 hashes of 20 bytes, indexed by the digit after the prefix; null for an empty bucket
  */
 public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buckets) {
-    /** How many buckets there are: one for each hexadecimal digit. */
+    /** The number of buckets, one for each hexadecimal digit. */
     public static final int BUCKETS = 16;
 
-    /** The most digits a prefix has: those of a whole packet id. */
+    /** The maximum prefix length, which is that of a whole packet id. */
     static final int PREFIX_MAX = 64;
 
-    /** The hash of a summary without a bucket: SHA-1 of nothing. */
+    /** The hash of a summary without buckets, which is the SHA-1 of the empty string. */
     public static final Bytes EMPTY_HASH = Bytes.wrap(Hashes.sha1());
 
     private static final int HASH_BYTES = 20;
@@ -52,7 +52,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         buckets = Collections.unmodifiableList(copy);
     }
 
-    /** The summary with these buckets and the hash that belongs to them. */
+    /** Returns a summary of these buckets with its computed hash. */
     public static CacheSummary of(String prefix, List<@Nullable Bytes> buckets) {
         StringBuilder text = new StringBuilder(BUCKETS * 2 * HASH_BYTES);
         for (Bytes bucket : buckets) {
@@ -67,9 +67,9 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
     }
 
     /**
-     * Which of a few ids a bucket with this hash lacks; null when it holds others as well.
+     * Returns the given ids that a bucket with this hash lacks, or null if the bucket also holds other ids.
      *
-     * @param ids ascending; all their subsets are tried
+     * @param ids a few ids in ascending order; all their subsets are tried
      */
     public static @Nullable List<Bytes> beyond(List<Bytes> ids, Bytes bucketHash) {
         List<byte[]> texts =
@@ -91,15 +91,15 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         return null;
     }
 
-    /** The prefix of the bucket with this index, which is one digit longer. */
+    /** Returns the prefix of the bucket with this index, which is one digit longer. */
     public String below(int bucket) {
         return prefix + DIGITS.charAt(bucket);
     }
 
     /**
-     * The value of one digit of a prefix.
+     * Returns the value of one digit of a prefix.
      *
-     * @throws IllegalArgumentException when it is not a lower-case hexadecimal digit
+     * @throws IllegalArgumentException if it is not a lower-case hexadecimal digit
      */
     static int digit(String prefix, int at) {
         int value = DIGITS.indexOf(prefix.charAt(at));
@@ -115,7 +115,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         }
     }
 
-    /** The wire form, 21…389 bytes. */
+    /** Returns the wire form, which has 21…389 bytes. */
     public Bytes encode() {
         int digits = prefix.length();
         int prefixBytes = (digits + 1) / 2;
@@ -147,10 +147,10 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
     }
 
     /**
-     * Reads the wire form. Exactly what {@link #encode} can write is taken, so that re-encoding gives the same bytes.
+     * Decodes the wire form. It accepts exactly what {@link #encode} can write, so re-encoding yields the same bytes.
      *
-     * @return null when it is malformed: more than 64 digits, a padding digit that is not zero, cut short, bucket
-     *     indexes beyond 15 or not strictly ascending, bytes left over
+     * @return the summary, or null if it has more than 64 digits, a non-zero padding digit, missing or surplus bytes,
+     *     or bucket indexes that exceed 15 or are not strictly ascending
      */
     public static @Nullable CacheSummary decode(Bytes message) {
         if (message.isEmpty()) {

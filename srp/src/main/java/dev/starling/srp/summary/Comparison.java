@@ -5,27 +5,32 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/** How far the comparison of caches with one peer has come (docs/protocol/srp.md §8). */
+/** The progress of the cache comparison with one peer (docs/protocol/srp.md §8). */
 public final class Comparison {
     private static final int DIFFERING_MAX = 4096;
 
-    /** Parts of both caches, by prefix, that differ and are to be looked at one digit deeper; null for none, as with most peers. */
+    /**
+     * The prefixes under which the caches differ and that must be compared one digit deeper. It is null if there are
+     * none, as for most peers.
+     */
     private @Nullable SequencedSet<String> differing;
 
     private boolean wanted;
 
-    /** When the peer last handed over a packet. */
+    /** The time at which the peer last pushed a packet. */
     private long receivedNs = Long.MIN_VALUE;
 
-    /** Summaries sent since it began, and whether it has led to anything. */
+    /**
+     * The number of summaries sent in this comparison. The next field records whether it has found a missing packet.
+     */
     private int summaries;
 
     private boolean useful = true;
 
-    /** By how much longer than usual to wait for the next one: a difference that stays costs the same each time. */
+    /** The factor by which the next comparison is delayed, because a persistent difference costs the same each time. */
     private int patience = 1;
 
-    /** It could not begin yet, and shall as soon as it can. */
+    /** Marks the comparison as postponed, so that it starts as soon as possible. */
     public void want() {
         wanted = true;
     }
@@ -34,7 +39,7 @@ public final class Comparison {
         return wanted;
     }
 
-    /** Notes a difference; false when there are too many. */
+    /** Queues a differing prefix. Returns false if too many are queued. */
     public boolean differs(String prefix) {
         if (differing == null) {
             differing = new LinkedHashSet<>();
@@ -54,7 +59,7 @@ public final class Comparison {
         return prefix;
     }
 
-    /** A packet that one side lacked has been found. */
+    /** Records that a missing packet was found on either side. */
     public void useful() {
         useful = true;
     }
@@ -68,7 +73,7 @@ public final class Comparison {
         return receivedNs != Long.MIN_VALUE && receivedNs >= ns;
     }
 
-    /** Begins anew. */
+    /** Starts a new comparison and updates the backoff from the previous one. */
     public void begin() {
         wanted = false;
         boolean idle = !useful && summaries > CacheSummary.BUCKETS;

@@ -14,33 +14,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of the cached packets, with the hashes that SYNC compares (docs/protocol/srp.md §8), kept incrementally.
+ * The ids of the cached packets, with incrementally maintained hashes for SYNC (docs/protocol/srp.md §8).
  *
- * <p>The reference hashes a bucket as SHA-1 over the text of all sorted ids in it, not over the hashes of the level
- * below, so this is no Merkle tree: after a change one bucket of each level has to be read whole. Each node therefore
- * keeps the hash of all ids under it; adding and removing mark the path as stale, and only a question recomputes what
- * it needs: for the whole cache one sixteenth of the ids after one change, and nothing without one.
+ * <p>The reference implementation hashes a bucket as the SHA-1 over the text of all its sorted ids, not over the hashes
+ * of the level below. This is therefore not a Merkle tree, and after a change one bucket per level must be read
+ * completely. Each node caches the hash of all ids under it. Adding or removing an id marks its path as stale, and
+ * hashes are recomputed only on demand. After one change, the root summary reads one sixteenth of the ids.
  *
- * <p>The reference also filters by time of insertion, because its entries never expire. Here they do, so a summary
- * always covers the whole cache, and the time that a SYNC names is not looked at.
+ * <p>The reference implementation also filters by insertion time, because its entries never expire. Here entries
+ * expire, so a summary always covers the whole cache and the since-time in a SYNC is ignored.
  *
- * <p>Sorted arrays in the leaves, a node of 16 children only where a leaf would grow beyond {@value #LEAF_MAX} ids. Ids
- * ground to share a long prefix cost their maker one node a digit.
+ * <p>Leaves are sorted arrays, and a leaf splits into 16 children only when it would exceed {@value #LEAF_MAX} ids. Ids
+ * that an attacker grinds to share a long prefix add only one node per digit.
  */
 public final class SummaryTrie {
-    /** The length of an id, bytes. */
+    /** The length of an id in bytes. */
     public static final int ID_BYTES = 32;
 
     private static final int DIGITS = 2 * ID_BYTES;
     private static final int LEAF_MAX = 48;
-    /** Below half of a leaf, so that ids coming and going do not split and join it each time. */
+    /**
+     * The size at which a node is merged into a leaf. It is below half a leaf, so that insertions and removals do not
+     * repeatedly split and merge it.
+     */
     private static final int JOIN_MAX = 16;
 
     private static final int GROWTH = 8;
     private static final int[] NO_STARTS = {};
     private static final int TEXT_IDS = 4;
 
-    /** Both digits of each byte, in the order that {@link #TWO_BYTES} writes. */
+    /** The two hexadecimal digits of each byte value, in the order that {@link #TWO_BYTES} writes them. */
     private static final short[] HEX = new short[256];
 
     private static final VarHandle TWO_BYTES =
@@ -57,14 +60,14 @@ public final class SummaryTrie {
 
     private static final class Node {
         int count;
-        /** SHA-1 over the text of all ids under this node; null when stale. */
+        /** The SHA-1 over the text of all ids under this node, or null if it is stale. */
         @Nullable
         Bytes hash;
-        /** In a leaf its ids, sorted, the first {@code count}; of no use in other nodes. */
+        /** In a leaf, the sorted ids in the first {@code count} elements. Inner nodes do not use it. */
         Bytes[] ids = new Bytes[0];
-        /** Their first bytes: a search that reads the ids themselves waits for memory at each step. */
+        /** The first four bytes of each id, so that a binary search avoids a cache miss at each step. */
         int[] starts = NO_STARTS;
-        /** Null in a leaf. */
+        /** The children, or null in a leaf. */
         @Nullable
         Node @Nullable [] children;
     }
@@ -105,7 +108,7 @@ public final class SummaryTrie {
         return (int) FOUR_BYTES.get(id.shared(), 0);
     }
 
-    /** As {@link Arrays#binarySearch(Object[], Object)} among the first ids of a leaf. */
+    /** Searches the first {@code count} ids of a leaf like {@link Arrays#binarySearch(Object[], Object)}. */
     private static int search(Node leaf, int count, Bytes id) {
         int start = startOf(id);
         int low = 0;
@@ -124,9 +127,9 @@ public final class SummaryTrie {
     }
 
     /**
-     * Adds an id; false when it is there already.
+     * Adds an id. Returns false if it is already present.
      *
-     * @throws IllegalArgumentException when it has not 32 bytes
+     * @throws IllegalArgumentException if the id does not have 32 bytes
      */
     public boolean add(Bytes id) {
         if (id.length() != ID_BYTES) {
@@ -174,7 +177,7 @@ public final class SummaryTrie {
         leaf.hash = null;
     }
 
-    /** Turns a leaf that is too full into a node with leaves. Different ids always part before the last digit. */
+    /** Turns an overfull leaf into an inner node with leaves. Distinct ids always diverge before the digits run out. */
     private static void split(Node leaf, int depth) {
         Bytes[] ids = leaf.ids;
         int count = leaf.count;
@@ -187,7 +190,7 @@ public final class SummaryTrie {
         }
     }
 
-    /** Removes an id; false when it is not there. */
+    /** Removes an id. Returns false if it is not present. */
     public boolean remove(Bytes id) {
         if (!contains(id)) {
             return false;
@@ -225,13 +228,13 @@ public final class SummaryTrie {
         }
     }
 
-    /** The hash of the summary of everything, which pings carry. */
+    /** Returns the hash of the root summary, which pings carry. */
     public Bytes hash() {
         return summary("").hash();
     }
 
     /**
-     * What is held under a prefix.
+     * Returns the summary of the ids under a prefix.
      *
      * @param prefix at most 64 lower-case hexadecimal digits
      */
@@ -278,7 +281,10 @@ public final class SummaryTrie {
         }
     }
 
-    /** The node that holds everything under {@code prefix}: of its depth, or a leaf above; null when there is none. */
+    /**
+     * Returns the node that holds all ids under {@code prefix}, which is at its depth or is a leaf above it. Returns
+     * null if there is no such node.
+     */
     private @Nullable Node descend(String prefix) {
         for (int i = 0; i < prefix.length(); i++) {
             CacheSummary.digit(prefix, i);
@@ -337,7 +343,7 @@ public final class SummaryTrie {
         return at;
     }
 
-    /** The ids under a prefix, ascending, at most {@code max} of them. */
+    /** Returns at most {@code max} ids under a prefix, in ascending order. */
     public List<Bytes> under(String prefix, int max) {
         List<Bytes> ids = new ArrayList<>();
         Node node = descend(prefix);
@@ -368,7 +374,7 @@ public final class SummaryTrie {
         }
     }
 
-    /** The place of the first id of a leaf that is not below {@code prefix}. */
+    /** Returns the index of the first id in a leaf that does not sort before {@code prefix}. */
     private static int lowest(Node leaf, String prefix) {
         int at = 0;
         while (at < leaf.count && below(leaf.ids[at], prefix)) {

@@ -1,8 +1,8 @@
 /**
- * What a cache holds, in few bytes: hashes of sets of packet ids by which two peers find out what one of them lacks
- * (docs/protocol/srp.md §8). {@link dev.starling.srp.summary.SummaryTrie} keeps the ids and their hashes, {@link
- * dev.starling.srp.summary.CacheSummary} is one level of it on the wire, {@link dev.starling.srp.summary.Comparison} how far two peers
- * have come.
+ * Cache summaries: hashes over sets of packet ids, with which two peers find the packets that one of them lacks
+ * (docs/protocol/srp.md §8). {@link dev.starling.srp.summary.SummaryTrie} stores the ids and their hashes,
+ * {@link dev.starling.srp.summary.CacheSummary} is one level of it on the wire, and
+ * {@link dev.starling.srp.summary.Comparison} tracks the progress of a comparison.
  */
 @NullMarked
 package dev.starling.srp.summary;
