@@ -5,7 +5,7 @@
  * <pre>
  *            publish or first copy: deliver
  * unseen ─────────────────────────────────────► seen ──┐ further copies: count as duplicates
- *            ttl > 1: to all others, ttl − 1     ▲─────┘
+ *            ttl &gt; 1: to all others, ttl − 1     ▲─────┘
  * </pre>
  *
  * <p>On a connected graph of N peers and E links, without a TTL or loss, a flood takes exactly 2E − (N − 1) messages

@@ -151,8 +151,8 @@ public final class SendQueue {
     }
 
     /**
-     * Empties the queue regardless of the rates. It sends up to {@code maxPerDestination} datagrams per destination and no
-     * port openers, and returns the number of message datagrams that it dropped.
+     * Empties the queue regardless of the rates. It sends up to {@code maxPerDestination} datagrams per destination
+     * and no port openers, and returns the number of message datagrams that it dropped.
      */
     public int flush(int mostForOne, Sink sink) {
         resume(Env.NEVER);
