@@ -69,7 +69,7 @@ class NapsterMachinesTest {
     void nobody_comes_twice_and_nobody_asks_before_login() {
         fill(NapsterConfig.DEFAULT);
         assertThat(server.receive(3, login("one", 1)))
-                .containsExactly(send(3, new NapsterMessage.LoginError("somebody of that name is here")));
+                .containsExactly(send(3, new NapsterMessage.LoginError("that nick is already logged in")));
         assertThat(server.receive(3, search("song")))
                 .containsExactly(send(3, new NapsterMessage.LoginError("login first")));
     }
@@ -99,7 +99,7 @@ class NapsterMachinesTest {
                 .asString()
                 .contains("nicks have up to 64");
         NapsterMessage.Tune endless = new NapsterMessage.Tune("a".repeat(1_900), "0", 1, 1, 1, 1);
-        assertThat(server.receive(1, new Share(endless))).first().asString().contains("no file is called that");
+        assertThat(server.receive(1, new Share(endless))).first().asString().contains("invalid file name or digest");
         assertThat(machine.files()).isEqualTo(1);
     }
 
@@ -119,7 +119,7 @@ class NapsterMachinesTest {
         assertThat(server.receive(2, other(751, "one"))).containsExactly(send(1, other(751, "two")));
         assertThat(server.receive(2, other(600, "one"))).containsExactly(send(2, other(601, "one 8")));
         assertThat(server.receive(2, other(205, "nobody hello")))
-                .containsExactly(send(2, new Refused("nobody of that name is here")));
+                .containsExactly(send(2, new Refused("no such user is logged in")));
         assertThat(server.receive(2, other(218, ""))).as("a count of transfers").isEmpty();
         server.receive(1, other(110, ""));
         assertThat(machine.files()).isZero();
@@ -197,11 +197,14 @@ class NapsterMachinesTest {
         Alone<NapsterMessage, NapsterCommand, NapsterEvent> client = new Alone<>(new NapsterClient(0));
         client.command(new NapsterCommand.Find("song"));
         assertThat(client.tick())
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "no answer within 30 s")));
+                .containsExactly(
+                        new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "no response within 30 s")));
         client.command(new NapsterCommand.Find("song"));
         assertThat(client.on(new OverlayInput.LinkDown<>(0)))
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "the server is gone")));
+                .containsExactly(new OverlayOutput.Notify<>(
+                        new NapsterEvent.Failed("song", "the connection to the server is lost")));
         assertThat(client.command(new NapsterCommand.Find("song")))
-                .containsExactly(new OverlayOutput.Notify<>(new NapsterEvent.Failed("song", "the server is gone")));
+                .containsExactly(new OverlayOutput.Notify<>(
+                        new NapsterEvent.Failed("song", "the connection to the server is lost")));
     }
 }
