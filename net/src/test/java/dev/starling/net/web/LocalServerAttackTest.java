@@ -331,6 +331,10 @@ final class LocalServerAttackTest {
                 } catch (IOException reset) {
                     refused++;
                 }
+                if (i == 0) {
+                    // The site learns of a stream after the response head, but before the first comment.
+                    readUntil(socket.getInputStream(), ":\n\n");
+                }
             }
             assertThat(refused).isPositive();
             assertThat(streams).hasSizeLessThanOrEqualTo(64);
