@@ -321,7 +321,7 @@ await check('a page that writes too much is told so, and asked for no password',
     const doc = await starlingRoom.document()
     for (const key of ['a', 'b']) doc.getMap('files').set(key, new Uint8Array(9 << 20))
   })
-  await until('it is said', async () => (await ann.textContent('#status')).includes('full length'))
+  await until('it is said', async () => (await ann.textContent('#status')).includes('size limit'))
   equal(await ann.locator('#locked[open]').count(), 0, 'dialogs')
 })
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Puts what has come into a document, everything after what it needs; what needs something that has not come is left. */
+/** Integrates the structs of an update in dependency order, and returns those whose dependencies are missing. */
 final class Arrivals {
     private static final class Row {
         final List<Struct> structs;
@@ -30,7 +30,7 @@ final class Arrivals {
     private final Deque<Struct> needing = new ArrayDeque<>(0);
     private final TreeMap<Replica, Row> rows = new TreeMap<>(Store.HIGHEST_FIRST);
     private final Map<Replica, List<Struct>> left = new HashMap<>();
-    /** Up to which clock of a client something is missing. */
+    /** The lowest missing clock of each client. */
     private final Map<Replica, Long> missing = new HashMap<>();
 
     private Arrivals(Transaction transaction, Map<Replica, List<Struct>> structs) {
@@ -41,9 +41,9 @@ final class Arrivals {
     }
 
     /**
-     * What has to wait.
+     * The structs that cannot be integrated yet.
      *
-     * @param missing of whom and from which clock on something is needed, the least first
+     * @param missing the lowest clock that is needed from each client
      */
     record Waiting(Map<Replica, List<Struct>> structs, Map<Replica, Long> missing) {}
 
@@ -55,7 +55,7 @@ final class Arrivals {
         return new Waiting(arrivals.left, arrivals.missing);
     }
 
-    /** One client's row, with all that it needs of others on the way. */
+    /** Integrates one client's structs, and the structs of other clients on which they depend. */
     private void integrate(Replica client) {
         Row own = Objects.requireNonNull(rows.get(client));
         Struct current = own.take();
@@ -65,7 +65,10 @@ final class Arrivals {
         rows.remove(client);
     }
 
-    /** Puts one in, or off; returns whose turn it is then, and null when the row is over or has to wait. */
+    /**
+     * Integrates or defers one struct. Returns the next one to process, or null if the client's structs are finished or
+     * blocked.
+     */
     private @Nullable Struct step(Struct current, Row own) {
         Replica needed = current instanceof Skipped ? null : needed(current);
         if (needed != null) {
@@ -85,7 +88,10 @@ final class Arrivals {
         return needing.isEmpty() ? own.take() : needing.pop();
     }
 
-    /** Whose structs have to come before: its own client's where there is a hole. */
+    /**
+     * Returns the client whose structs must be integrated first, or null. That is the struct's own client if its clocks
+     * have a gap.
+     */
     private static @Nullable Replica needed(Struct struct) {
         if (struct.clock > struct.client.next()) {
             return struct.client;
@@ -93,7 +99,7 @@ final class Arrivals {
         return struct instanceof Item item && struct.end() > struct.client.next() ? item.missing() : null;
     }
 
-    /** The next of a client; a row that is over is gone. */
+    /** Takes a client's next struct, and removes its queue when it is exhausted. */
     private @Nullable Struct take(Replica client) {
         Row row = rows.get(client);
         Struct next = row == null ? null : row.take();
@@ -103,7 +109,7 @@ final class Arrivals {
         return next;
     }
 
-    /** This one waits, and all that its client wrote later. */
+    /** Defers a struct and all later structs of its client. */
     private void leave(Struct struct) {
         List<Struct> waiting = left.computeIfAbsent(struct.client, any -> new ArrayList<>());
         waiting.add(struct);

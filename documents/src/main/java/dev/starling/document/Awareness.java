@@ -12,21 +12,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is here, and what each shows of himself: a name, a colour, where his cursor is. Not a part of the document; who says nothing for 30
- * seconds is gone. The time is whoever's who calls: {@link #tick} every few seconds, and each call tells what it is.
+ * The awareness protocol of Yjs: the ephemeral state of each client, such as its name, colour and cursor. It is not
+ * part of the document, and a client that is silent for 30 seconds is removed.
+ *
+ * <p>The caller passes the current time in milliseconds to each call, and calls {@link #tick} every few seconds. This
+ * class is not thread-safe.
  */
 public final class Awareness {
     private static final long GONE_MS = 30_000;
     private static final int CLIENTS_MAX = 10_000;
 
-    /** Somebody's state as it was told last; null when he has left. */
+    /** The clock of a client's last update and the time at which it arrived. */
     private record Told(long clock, long atMs) {}
 
     /**
-     * What has changed, by client.
+     * The ids of the clients whose state was added, updated or removed.
      *
-     * @param origin {@code local} for oneself, {@code timeout} for those who fell silent, otherwise what was given
-     * @param different whether something is other than before; if not, it was only said again
+     * @param origin {@code "local"} for the local client, {@code "timeout"} for silent clients, and otherwise the
+     *     origin that the caller passed
+     * @param different true for the event that lists only actual changes, and false for the event that also lists
+     *     renewals
      */
     public record News(
             List<Long> added,
@@ -35,9 +40,10 @@ public final class Awareness {
             @Nullable Object origin,
             boolean different) {}
 
-    /** Takes what changes. What is not only different but also to be passed on comes with {@code different} false. */
+    /** A callback for changes of the awareness state. */
     @FunctionalInterface
     public interface Listener {
+        /** Handles one event, on the thread that caused it. */
         void changed(News news);
     }
 
@@ -46,33 +52,33 @@ public final class Awareness {
     private final Map<Long, Told> told = new LinkedHashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
 
-    /** One who is here and says nothing of himself yet. */
+    /** Creates an instance whose local client has an empty state. */
     public Awareness(long client, long nowMs) {
         this.client = client;
         show(Map.of(), nowMs);
     }
 
     /**
-     * Tells of each change twice: once where something is different, for whoever draws it, and once for whoever passes it on, also where
-     * somebody has only said that he is still here.
+     * Adds a listener. It is called twice for a change: once with {@code different} set, for rendering, and once
+     * without, for forwarding to other peers. The second call also reports clients that only renewed their state.
      */
     public void onChange(Listener listener) {
         listeners.add(listener);
     }
 
-    /** What everybody shows, by client. */
+    /** Returns a copy of the current states, by client id. */
     public Map<Long, Map<String, @Nullable Object>> states() {
         return Map.copyOf(states);
     }
 
-    /** The number of each one's last word, by client; also of those who have left. */
+    /** Returns the clock of each client's last update, including the clients that have left. */
     public Map<Long, Long> clocks() {
         Map<Long, Long> clocks = new LinkedHashMap<>();
         told.forEach((who, last) -> clocks.put(who, last.clock));
         return clocks;
     }
 
-    /** Shows this of oneself; null to leave. */
+    /** Sets the local client's state. Null announces that the client has left. */
     public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
         Told before = told.get(client);
         Map<String, @Nullable Object> shown = states.get(client);
@@ -98,7 +104,7 @@ public final class Awareness {
         }
     }
 
-    /** Changes one field of what is shown; nothing for one who has left. */
+    /** Sets one field of the local client's state. It has no effect after the client has left. */
     public void show(String field, @Nullable Object value, long nowMs) {
         Map<String, @Nullable Object> state = states.get(client);
         if (state != null) {
@@ -108,7 +114,7 @@ public final class Awareness {
         }
     }
 
-    /** Takes out those whose connection has ended. */
+    /** Removes the states of the given clients, for example because their connection has ended. */
     public void remove(Collection<Long> clients, @Nullable Object origin, long nowMs) {
         List<Long> removed = new ArrayList<>();
         for (Long who : clients) {
@@ -126,7 +132,7 @@ public final class Awareness {
         }
     }
 
-    /** Says again that one is here, every 15 seconds, and takes out who has not said so for 30. */
+    /** Renews the local state every 15 seconds, and removes clients that have been silent for 30 seconds. */
     public void tick(long nowMs) {
         Map<String, @Nullable Object> own = states.get(client);
         if (own != null && nowMs - Objects.requireNonNull(told.get(client)).atMs >= GONE_MS / 2) {
@@ -141,7 +147,7 @@ public final class Awareness {
         remove(silent, "timeout", nowMs);
     }
 
-    /** What these show, for others. */
+    /** Encodes the states of the given clients as an awareness update. */
     public byte[] encode(Collection<Long> clients) {
         ByteWriter out = new ByteWriter();
         List<Long> known = clients.stream().filter(told::containsKey).toList();
@@ -155,9 +161,9 @@ public final class Awareness {
     }
 
     /**
-     * Takes in what others say of themselves and of each other; the newer word counts.
+     * Applies a remote awareness update. For each client, the state with the higher clock wins.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate when it is nothing of the kind
+     * @throws dev.starling.document.wire.MalformedUpdate if the bytes are not an awareness update
      */
     public void apply(byte[] update, @Nullable Object origin, long nowMs) {
         ByteReader in = new ByteReader(update);
@@ -179,7 +185,8 @@ public final class Awareness {
             if (state != null) {
                 states.put(who, state);
             } else if (who == client && before != null) {
-                // Nobody else says that we have left: the next word says that we have not.
+                // Another peer cannot remove the local client. The higher clock makes the next update override the
+                // removal.
                 clock++;
             } else {
                 states.remove(who);
@@ -201,9 +208,9 @@ public final class Awareness {
         tell(new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
     }
 
-    @SuppressWarnings("unchecked") // objects of JSON have texts as keys
+    @SuppressWarnings("unchecked") // JSON objects have string keys.
     private static @Nullable Map<String, @Nullable Object> state(@Nullable Object json) {
-        // What is no object is shown as one without fields.
+        // A state that is not an object counts as an empty object.
         return json == null ? null : json instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one transaction has changed in one shared type. To be asked while an observer is told of it: afterwards what was deleted is gone. */
+/**
+ * The changes that one transaction made to one shared type, like a {@code YEvent} in Yjs. It is valid only during the
+ * observer's callback, because deleted content is released afterwards. It is not thread-safe.
+ */
 public final class Change {
     private final Transaction transaction;
     private final Node node;
@@ -21,12 +24,15 @@ public final class Change {
         this.keys = keys;
     }
 
-    /** Something that is told of a problem with nobody else being kept from hearing. */
+    /** Runs a listener, so that an exception from it does not keep the other listeners from running. */
     interface Teller {
         void tell(Runnable listener);
     }
 
-    /** Tells the observers of each type, then those of the types around them, the outermost changes first. */
+    /**
+     * Notifies the observers of each changed type, and then the deep observers of the enclosing types, with the
+     * outermost changes first.
+     */
     static void tell(Transaction transaction, Teller teller) {
         Map<Node, List<Change>> around = new LinkedHashMap<>();
         transaction.changed().forEach((node, keys) -> {
@@ -56,22 +62,22 @@ public final class Change {
         return holder == null ? null : holder.home();
     }
 
-    /** What has changed. */
+    /** Returns the shared type that changed. */
     public SharedType target() {
         return node.view();
     }
 
-    /** Whether the change was made here. */
+    /** Returns whether a local edit caused the change. */
     public boolean isLocal() {
         return transaction.isLocal();
     }
 
-    /** What was given with the edit or the update. */
+    /** Returns the origin that was passed with the edit or the update. */
     public @Nullable Object origin() {
         return transaction.origin();
     }
 
-    /** The keys and indices that lead from the root to the type. */
+    /** Returns the keys and indices that lead from the root to the changed type. */
     public List<Object> path() {
         return path(node, null);
     }
@@ -95,20 +101,20 @@ public final class Change {
     }
 
     /**
-     * An entry that has changed.
+     * The change of one map entry.
      *
-     * @param before its value; null when there was none
+     * @param before the previous value, or null if there was none
      */
     public record Entry(Action action, @Nullable Object before) {}
 
-    /** What has happened to an entry. */
+    /** The kind of change to an entry. */
     public enum Action {
         ADDED,
         UPDATED,
         DELETED
     }
 
-    /** The entries that have changed, by key. */
+    /** Returns the changed entries, by key. */
     public Map<String, Entry> entries() {
         Map<String, Entry> all = new LinkedHashMap<>();
         for (String key : keys) {
@@ -134,7 +140,7 @@ public final class Change {
         return all;
     }
 
-    /** The steps by which what was there becomes what is there now. */
+    /** Returns the delta that transforms the previous content into the current content. */
     public List<Delta> steps() {
         return node.kind().isText() ? new TextSteps(transaction, node).all() : listSteps();
     }

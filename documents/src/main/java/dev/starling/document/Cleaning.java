@@ -2,7 +2,7 @@ package dev.starling.document;
 
 import java.util.List;
 
-/** What happens to a document after a transaction: deleted content is let go, and what belongs together grows together. */
+/** Cleans up after a transaction: garbage-collects deleted content and merges adjacent structs. */
 final class Cleaning {
     private Cleaning() {}
 
@@ -53,9 +53,10 @@ final class Cleaning {
     }
 
     /**
-     * From the right to the left, since what is merged leaves the store.
+     * Merges deleted structs from right to left, because merging removes structs from the store.
      *
-     * @param newFrom the clock from which on all is new, and is merged whether deleted or not
+     * @param newFrom the first clock of this transaction; later structs are merged elsewhere, whether they are deleted
+     *     or not
      */
     private static void mergeDeleted(Replica client, Ranges.Spans spans, long newFrom, Store store) {
         int old = 0;

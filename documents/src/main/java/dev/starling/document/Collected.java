@@ -2,7 +2,7 @@ package dev.starling.document;
 
 import dev.starling.document.wire.StructWriter;
 
-/** Something deleted of which nothing is left but its clocks. */
+/** A garbage-collected range of clocks, whose content and position are gone ({@code GC} in Yjs). */
 final class Collected extends Struct {
     static final int REF = 0;
 

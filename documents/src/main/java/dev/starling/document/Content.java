@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an item holds. Its kinds are numbered as on the wire. */
+/** The content of an item. {@link #ref} returns the number of its kind in the update format. */
 abstract sealed class Content
         permits Run, Content.Deleted, Content.Binary, Content.Embed, Content.Format, Content.Nested, Content.Sub {
     abstract int ref();
@@ -19,22 +19,22 @@ abstract sealed class Content
         return 1;
     }
 
-    /** Whether it counts in the length of its type, and is there for readers. */
+    /** Returns whether the content is visible to readers and counts towards the length of its type. */
     boolean counts() {
         return true;
     }
 
-    /** The units from {@code at} on, which this one loses. */
+    /** Removes the units from {@code at} onwards, and returns them as new content. */
     Content split(long at) {
         throw new IllegalStateException("one unit cannot be split");
     }
 
-    /** Whether it can be one with content of its kind. */
+    /** Returns whether this content can be merged with content of the same kind. */
     boolean grows() {
         return false;
     }
 
-    /** Itself, or a copy where many items have it: one that may be changed. */
+    /** Returns an instance that may be modified: this one, or a copy if many items share it. */
     Content own() {
         return this;
     }
@@ -43,24 +43,24 @@ abstract sealed class Content
         throw new IllegalStateException("one unit stays one");
     }
 
-    /** It is in a document now. */
+    /** Called when the item has been integrated into a document. */
     void placed(Transaction transaction, Item item) {}
 
-    /** Its item is deleted. */
+    /** Called when the item has been deleted. */
     void deleted(Transaction transaction) {}
 
-    /** Nobody needs any more what it holds. */
+    /** Called when the item is garbage-collected. */
     void collect() {}
 
     abstract void write(StructWriter out, long from);
 
-    /** What a reader finds at one of its units. */
+    /** Returns the value of one unit. */
     @Nullable
     Object value(long at) {
         return null;
     }
 
-    /** Adds what a reader finds at each of its units. */
+    /** Adds the values of all units to a list. */
     final void addTo(List<@Nullable Object> all) {
         int length = (int) length();
         for (int i = 0; i < length; i++) {
@@ -68,15 +68,15 @@ abstract sealed class Content
         }
     }
 
-    /** Bytes of memory that it takes, about; halves have together what the whole had. */
+    /** Returns the approximate memory use in bytes. Splitting does not change the sum. */
     long weight() {
         return 0;
     }
 
-    /** The same once more, for what is brought back. */
+    /** Returns a copy, with which an undo restores deleted content. */
     abstract Content copy();
 
-    /** So many units that are deleted. */
+    /** A run of deleted units, of which only the length remains. */
     static final class Deleted extends Content {
         private long length;
 
@@ -133,7 +133,7 @@ abstract sealed class Content
         }
     }
 
-    /** Values one after another: whole numbers of 32 bits, or any. */
+    /** A run of values ({@code ContentAny} in Yjs). It uses an int array while all values are 32-bit integers. */
     static sealed class Row extends Run {
         Row(Object units, int from, int size) {
             super(units, from, size);
@@ -144,7 +144,7 @@ abstract sealed class Content
             return new Row(numbers == null ? values.toArray() : numbers, 0, values.size());
         }
 
-        /** Null unless all are whole numbers of 32 bits. */
+        /** Returns the values as an int array, or null unless all are 32-bit integers. */
         static int @Nullable [] numbers(List<?> values) {
             int[] numbers = new int[values.size()];
             int count = 0;
@@ -213,7 +213,7 @@ abstract sealed class Content
         @Override
         long weight() {
             if (units instanceof int[]) {
-                // One other value beside them makes objects of all.
+                // They count as boxed values, because adding one other value would box them all.
                 return size * Values.weight(0L);
             }
             long weight = 0;
@@ -224,7 +224,7 @@ abstract sealed class Content
         }
     }
 
-    /** The same as documents of old versions have it: each value as JSON. */
+    /** A run of values in the legacy encoding, in which each value is a JSON string. */
     static final class JsonRow extends Row {
         JsonRow(Object units, int from, int size) {
             super(units, from, size);
@@ -279,12 +279,14 @@ abstract sealed class Content
         }
     }
 
-    /** Text: a byte a letter while all are of Latin-1. */
+    /** A run of text. It uses one byte per character while all characters are in Latin-1. */
     static final class Text extends Run {
         private static final char BROKEN = '\ufffd';
         private static final int LATIN_MAX = 0xff;
 
-        /** Who types anywhere makes an item of each letter. */
+        /**
+         * Shared instances for single characters, because typing at scattered positions creates one item per character.
+         */
         private static final Text[] LETTERS = new Text[LATIN_MAX + 1];
 
         static {
@@ -346,7 +348,9 @@ abstract sealed class Content
             }
         }
 
-        /** Half a pair is no letter: where a text is cut for good, both halves are replaced, as all replicas do it. */
+        /**
+         * Replaces the halves of a surrogate pair that was split permanently with U+FFFD, as every other replica does.
+         */
         void mend() {
             if (size > 0 && units instanceof char[] chars) {
                 if (Character.isLowSurrogate(chars[from])) {
@@ -376,7 +380,7 @@ abstract sealed class Content
         }
     }
 
-    /** Something within a text that is no text. */
+    /** A value that is embedded in a text. */
     static final class Embed extends Content {
         private final @Nullable Object value;
 
@@ -411,7 +415,7 @@ abstract sealed class Content
         }
     }
 
-    /** From here on text has a format, or, with null, has it no longer. */
+    /** A formatting marker. The attribute applies from this position onwards, and a null value ends it. */
     static final class Format extends Content {
         final String key;
         final @Nullable Object value;
@@ -453,7 +457,7 @@ abstract sealed class Content
         }
     }
 
-    /** A shared type within another one. */
+    /** A nested shared type. */
     static final class Nested extends Content {
         final Node type;
 
@@ -502,7 +506,7 @@ abstract sealed class Content
         }
     }
 
-    /** Another document, by its name. */
+    /** A reference to a subdocument. */
     static final class Sub extends Content {
         private final SubDocument document;
 

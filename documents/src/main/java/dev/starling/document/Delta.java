@@ -3,33 +3,35 @@ package dev.starling.document;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One step through a text or a list, from its beginning on: how editors describe content and changes (Quill's Delta). */
+/**
+ * One operation of a delta in Quill's format. A sequence of them describes content or a change, starting at index 0.
+ */
 public sealed interface Delta {
     /**
-     * Something new, or, in a description of content, something that is there.
+     * Inserts content. In a description of content, it stands for existing content.
      *
-     * @param value a text; in a text also a value or a shared type; in a list a list of values
-     * @param attributes the formats that it has
+     * @param value for a text, a string, an embedded value or a shared type; for a list, a list of values
+     * @param attributes the formatting attributes of the content
      */
     record Insert(@Nullable Object value, Map<String, @Nullable Object> attributes) implements Delta {
-        /** Without formats. */
+        /** Creates an insertion without attributes. */
         public Insert(@Nullable Object value) {
             this(value, Map.of());
         }
     }
 
     /**
-     * So many units stay.
+     * Keeps {@code length} units.
      *
-     * @param attributes the formats that they get; null takes one away
+     * @param attributes the formatting attributes to set on them; a null value removes an attribute
      */
     record Retain(long length, Map<String, @Nullable Object> attributes) implements Delta {
-        /** As they are. */
+        /** Creates an operation that keeps the units unchanged. */
         public Retain(long length) {
             this(length, Map.of());
         }
     }
 
-    /** So many units go. */
+    /** Deletes {@code length} units. */
     record Delete(long length) implements Delta {}
 }

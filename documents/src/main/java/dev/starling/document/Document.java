@@ -19,32 +19,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document that several people change at the same time, each in a copy of his own, and that ends equal for all who have got the same
- * updates, in whatever order. It speaks the formats of Yjs 13. For one thread at a time; what brings updates to others is somebody
- * else's job.
+ * One replica of a shared document: a CRDT in the formats of Yjs 13. Replicas that have applied the same updates are
+ * equal, whatever the order. The caller transports the updates.
+ *
+ * <p>This class is not thread-safe, and no method blocks. Listeners run on the thread that changes the document.
  *
  * <pre>{@code
- * Document mine = new Document(random.nextLong(1, 1L << 32));
- * mine.onUpdate((update, origin) -> send(update));
- * mine.text("plan").insert(0, "Hello");
+ * Document local = new Document(random.nextLong(1, 1L << 32));
+ * local.onUpdate((update, origin) -> send(update));
+ * local.text("plan").insert(0, "Hello");
  * }</pre>
  */
 public final class Document {
     private static final long CLIENT_MAX = (1L << 53) - 1;
 
-    /** Takes what others need to get. */
+    /** A callback for the updates that other replicas need. */
     @FunctionalInterface
     public interface UpdateListener {
         /**
-         * Something has changed.
+         * Called after a transaction has changed the document.
          *
-         * @param update in the format that was asked for
-         * @param origin what was given with the edit or the update that caused it
+         * @param update the change, in the format for which the listener was registered
+         * @param origin the origin that was passed with the edit or the update
          */
         void updated(byte[] update, @Nullable Object origin);
     }
 
-    /** What is told of documents within this one. */
+    /** The subdocuments that a transaction added and removed. */
     public record SubDocuments(Set<SubDocument> added, Set<SubDocument> removed) {}
 
     private final Store store;
@@ -57,55 +58,69 @@ public final class Document {
     private final List<Consumer<? super SubDocuments>> subDocumentListeners = new ArrayList<>();
     private final List<Consumer<? super Transaction>> endings = new ArrayList<>();
     private final Deque<Transaction> finished = new ArrayDeque<>(1);
-    /** Over, but what they have deleted and cut stays as it is while observers have to hear of later ones. */
+    /** Finished transactions whose cleanup is postponed until the observers of later transactions have run. */
     private final List<Transaction> uncleaned = new ArrayList<>();
 
     private long transactions;
     private long dropped;
     private @Nullable Transaction current;
     private boolean cleaning;
-    /** Whether one of its types has ever had an observer. */
+    /** Whether any type of this document has ever had an observer. */
     private boolean observed;
 
     /**
-     * An empty document.
+     * Creates an empty document that garbage-collects deleted content.
      *
-     * @param client who writes here: drawn at random, never used by another copy and never again after a restart
+     * @param client the client id of this replica, from 0 to 2^53 - 1. Choose it at random, and never reuse it in
+     *     another replica or after a restart.
+     * @throws IllegalArgumentException if the client id is out of range
      */
     public Document(long client) {
         this(client, true);
     }
 
-    /** @param collecting whether deleted content is let go; snapshots of the past need it */
+    /**
+     * Creates an empty document.
+     *
+     * @param client the client id, as in {@link #Document(long)}
+     * @param collecting whether to garbage-collect deleted content; pass false to read snapshots of earlier states
+     */
     public Document(long client, boolean collecting) {
         if (client < 0 || client > CLIENT_MAX) {
-            throw new IllegalArgumentException("a client is a number from 0 to 2^53 - 1, not " + client);
+            throw new IllegalArgumentException("a client id must be between 0 and 2^53 - 1, not " + client);
         }
         store = new Store(client);
         own = store.of(client);
         this.collecting = collecting;
     }
 
-    /** Who writes here. */
+    /** Returns the client id of this replica. */
     public long client() {
         return own.id;
     }
 
-    /** Bytes of memory that it takes, about, with what waits. */
+    /** Returns the approximate memory use in bytes, including pending updates. */
     public long weight() {
         return store.weight() + pending.weight();
     }
 
-    /** How far updates may raise its {@link #weight}; 256 MiB unless it is set. One's own edits are never refused. */
+    /**
+     * Returns the limit in bytes to which remote updates may raise {@link #weight}. The default is 256 MiB. Local edits
+     * are never refused.
+     */
     public long weightMax() {
         return store.weightMax;
     }
 
+    /** Sets the limit in bytes to which remote updates may raise {@link #weight}. */
     public void weightMax(long bytes) {
         store.weightMax = bytes;
     }
 
-    /** How often what waited was given up for want of memory. Others send it again when they get the state vector. */
+    /**
+     * Returns how often pending updates were discarded to save memory. Other replicas send them again in response to
+     * the state vector.
+     */
     public long dropped() {
         return dropped;
     }
@@ -126,28 +141,38 @@ public final class Document {
         return collecting;
     }
 
-    /** The text of a name, which is there for everybody who opens it. */
+    /**
+     * Returns the root text with this name, and creates it if necessary. All replicas that use the name share it.
+     *
+     * @throws IllegalArgumentException if the name is already in use for another kind of type
+     */
     public SharedText text(String name) {
         return (SharedText) open(name, Node.Kind.TEXT);
     }
 
+    /** Returns the root array with this name. See {@link #text}. */
     public SharedArray array(String name) {
         return (SharedArray) open(name, Node.Kind.ARRAY);
     }
 
+    /** Returns the root map with this name. See {@link #text}. */
     public SharedMap map(String name) {
         return (SharedMap) open(name, Node.Kind.MAP);
     }
 
-    /** XML without an element around it, as editors have their documents. */
+    /**
+     * Returns the root XML fragment with this name, which is the type that rich-text editors use. See {@link #text}.
+     */
     public XmlFragment xml(String name) {
         return (XmlFragment) open(name, Node.Kind.FRAGMENT);
     }
 
+    /** Returns the root XML element with this name. See {@link #text}. */
     public XmlElement element(String name) {
         return (XmlElement) open(name, Node.Kind.ELEMENT);
     }
 
+    /** Returns the root XML text with this name. See {@link #text}. */
     public SharedText xmlText(String name) {
         return (SharedText) open(name, Node.Kind.XML_TEXT);
     }
@@ -158,7 +183,7 @@ public final class Document {
         return node.view();
     }
 
-    /** A root, of whatever kind. */
+    /** Returns the root with this name, whatever its kind. */
     Node root(String name) {
         Node present = roots.get(name);
         if (present == null) {
@@ -170,31 +195,40 @@ public final class Document {
         return present;
     }
 
-    /** Tells of every change in format 1, also of those that come from others. */
+    /** Adds a listener for every local or remote change, in update format 1. */
     public void onUpdate(UpdateListener listener) {
         listeners.add(listener);
     }
 
-    /** The same in format 2. */
+    /** Adds a listener for every local or remote change, in update format 2. */
     public void onUpdate2(UpdateListener listener) {
         listeners2.add(listener);
     }
 
+    /** Adds a listener that is called when a transaction adds or removes subdocuments. */
     public void onSubDocuments(Consumer<? super SubDocuments> listener) {
         subDocumentListeners.add(listener);
     }
 
-    /** Told after each transaction, before anything is let go. */
+    /** Adds a listener that runs after each transaction, before garbage collection. */
     void onEnd(Consumer<? super Transaction> listener) {
         endings.add(listener);
     }
 
-    /** Makes several edits one change. */
+    /**
+     * Runs several edits as one transaction, which produces one update. An exception does not roll back the edits
+     * before it.
+     */
     public void transact(Runnable edits) {
         transact(null, edits);
     }
 
-    /** @param origin is handed to those who hear of the change; may tell one's own from others' */
+    /**
+     * Like {@link #transact(Runnable)}, with an origin.
+     *
+     * @param origin passed to observers and listeners, so that they can recognize the source of a change
+     * @param edits the code that edits the document
+     */
     public void transact(@Nullable Object origin, Runnable edits) {
         edit(origin, transaction -> {
             edits.run();
@@ -202,7 +236,7 @@ public final class Document {
         });
     }
 
-    /** An edit in a transaction. */
+    /** An edit that runs within a transaction. */
     @FunctionalInterface
     interface Edit<T> {
         T in(Transaction transaction);
@@ -226,7 +260,10 @@ public final class Document {
         }
     }
 
-    /** An edit that joins no other: a transaction that is open ends before it, and goes on as a new one after it. */
+    /**
+     * Runs an edit in a transaction of its own. An open transaction ends before it and continues as a new one
+     * afterwards.
+     */
     <T> T editApart(Object origin, Edit<T> edit) {
         Transaction around = current;
         if (around == null) {
@@ -246,7 +283,7 @@ public final class Document {
         clean();
     }
 
-    /** Ends what is over; observers may edit, which comes after that. */
+    /** Completes the finished transactions in order. Edits by observers are queued behind them. */
     private void clean() {
         if (cleaning) {
             return;
@@ -265,7 +302,9 @@ public final class Document {
         }
     }
 
-    /** Everybody is told, also where one throws; the first of what was thrown goes on at the end. */
+    /**
+     * Notifies all observers and listeners, even if one throws. Returns the first exception, which the caller rethrows.
+     */
     private @Nullable RuntimeException end(Transaction over, @Nullable RuntimeException before) {
         Told told = new Told(before);
         for (Item rest : over.split()) {
@@ -285,7 +324,7 @@ public final class Document {
             uncleaned.clear();
         }
         if (over.hasContent()) {
-            // Both before anybody hears of it, who may edit.
+            // Both formats are encoded first, because a listener may edit the document.
             byte[] update = listeners.isEmpty() ? null : update(over, StructWriter.format1());
             byte[] update2 = listeners2.isEmpty() ? null : update(over, StructWriter.format2());
             tell(listeners, update, over, told);
@@ -313,7 +352,7 @@ public final class Document {
         }
     }
 
-    /** Whether it was deleted by an observer of the transaction that is being told of. */
+    /** Returns whether an observer of the transaction that is being reported has deleted the item. */
     boolean deletesLater(Item item) {
         return !finished.isEmpty() && finished.stream().anyMatch(later -> later.deletes(item));
     }
@@ -339,20 +378,23 @@ public final class Document {
     }
 
     /**
-     * Takes in an update of another copy, in format 1. What needs something that has not come yet waits for it.
+     * Applies an update in format 1 from another replica. Parts whose dependencies are missing stay pending until those
+     * arrive. Applying an update twice has no effect.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate when it is none; what came before the mistake may have been taken in
-     * @throws DocumentFull when it would take more than {@link #weightMax}
+     * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; the part before the error may have
+     *     been applied
+     * @throws DocumentFull if the document would exceed {@link #weightMax()}
      */
     public void apply(byte[] update) {
         apply(update, null);
     }
 
+    /** Like {@link #apply(byte[])}, with an origin that is passed to observers and listeners. */
     public void apply(byte[] update, @Nullable Object origin) {
         apply(() -> StructReader.format1(update), origin);
     }
 
-    /** The same in format 2. */
+    /** Like {@link #apply(byte[], Object)}, for update format 2. */
     public void apply2(byte[] update, @Nullable Object origin) {
         apply(() -> StructReader.format2(update), origin);
     }
@@ -360,7 +402,7 @@ public final class Document {
     private void apply(Supplier<StructReader> opening, @Nullable Object origin) {
         run(origin, false, transaction -> {
             boolean local = transaction.isLocal();
-            // Also within a transaction of ours: nobody knows at which indices others have written.
+            // This also applies within a local transaction, because the indices of remote edits are not known.
             transaction.local(false);
             try {
                 takeIn(opening.get(), transaction);
@@ -389,7 +431,7 @@ public final class Document {
         }
     }
 
-    /** What waits may wait for ever, and makes way. */
+    /** Makes room for an update. Pending structs are discarded first, because their dependencies may never arrive. */
     private void makeRoom(long more) {
         if (more > 0 && store.weight() + more > store.weightMax) {
             throw new DocumentFull(store.weightMax);
@@ -414,7 +456,7 @@ public final class Document {
         }
     }
 
-    /** Deletes what is known of a range; the rest waits. */
+    /** Deletes the known part of a clock range, and keeps the rest as a pending deletion. */
     private void delete(Transaction transaction, Replica client, long from, long until) {
         long known = client.next();
         if (until > Math.max(from, known)) {
@@ -424,7 +466,8 @@ public final class Document {
         if (from >= end) {
             return;
         }
-        // Cuts take memory, too; a full document has room for some, since deleting is what makes it smaller.
+        // Splitting items needs memory too. A full document allows an eighth more for that, because deletions let it
+        // shrink.
         if (store.weight() - store.weightMax > store.weightMax / 8 && cuts(client, from, end)) {
             throw new DocumentFull(store.weightMax);
         }
@@ -448,22 +491,27 @@ public final class Document {
         return (!first.isDeleted() && first.clock < from) || (!last.isDeleted() && last.end() > until);
     }
 
-    /** The whole document as an update in format 1, with what waits. */
+    /** Returns the whole document as an update in format 1, including pending updates. */
     public byte[] state() {
         return difference(StructWriter.format1(), Map.of());
     }
 
-    /** The same in format 2, which is smaller. */
+    /** Like {@link #state}, in the more compact format 2. */
     public byte[] state2() {
         return difference(StructWriter.format2(), Map.of());
     }
 
-    /** What somebody lacks whose {@link #stateVector} this is. All deletions are in it, since the vector does not tell of them. */
+    /**
+     * Returns the update, in format 1, that the replica with the given {@link #stateVector} lacks. It contains all
+     * deletions, because a state vector does not cover them.
+     *
+     * @throws dev.starling.document.wire.MalformedUpdate if the state vector is invalid
+     */
     public byte[] difference(byte[] stateVector) {
         return difference(StructWriter.format1(), readVector(new ByteReader(stateVector)));
     }
 
-    /** The same in format 2. */
+    /** Like {@link #difference(byte[])}, in format 2. */
     public byte[] difference2(byte[] stateVector) {
         return difference(StructWriter.format2(), readVector(new ByteReader(stateVector)));
     }
@@ -480,7 +528,10 @@ public final class Document {
         return out.toBytes();
     }
 
-    /** How much is known here of each client: by it others find out what is missing. */
+    /**
+     * Returns the state vector: the next expected clock of each client. Another replica computes the missing updates
+     * from it.
+     */
     public byte[] stateVector() {
         ByteWriter out = new ByteWriter();
         List<Replica> writers = store.writers();
@@ -501,7 +552,7 @@ public final class Document {
         return known;
     }
 
-    /** Whether something has come that waits for what others have not sent yet. */
+    /** Returns whether updates are pending because their dependencies have not arrived. */
     public boolean isWaiting() {
         return !pending.isEmpty();
     }

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The formats that are in force at a place of a text. */
+/** Operations on the formatting attributes that apply at a position of a text. */
 final class Formats {
     private Formats() {}
 
-    /** What a format item changes; null ends a format. */
+    /** Applies a formatting marker to the current attributes. A null value removes the attribute. */
     static void apply(Map<String, @Nullable Object> inForce, Content.Format format) {
         if (format.value == null) {
             inForce.remove(format.key);
@@ -18,7 +18,7 @@ final class Formats {
         }
     }
 
-    /** Whether two values mean the same; of objects only the first level is looked at, as Yjs does. */
+    /** Returns whether two attribute values are equal. Objects are compared only at their first level, as in Yjs. */
     static boolean same(@Nullable Object one, @Nullable Object other) {
         if (one instanceof Map<?, ?> a && other instanceof Map<?, ?> b) {
             return a.size() == b.size()
@@ -29,7 +29,7 @@ final class Formats {
         return identical(one, other);
     }
 
-    /** As JavaScript compares: texts and numbers by value, objects by being the same one. */
+    /** Compares as JavaScript does: strings and numbers by value, and objects by identity. */
     @SuppressWarnings("ReferenceEquality")
     static boolean identical(@Nullable Object one, @Nullable Object other) {
         return (one instanceof Map || one instanceof Iterable) ? one == other : Objects.equals(one, other);

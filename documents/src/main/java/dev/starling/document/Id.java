@@ -1,4 +1,4 @@
 package dev.starling.document;
 
-/** One unit of what a client has written. */
+/** Identifies one unit of content by its client and clock. */
 record Id(Replica client, long clock) implements Parent {}

@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that was inserted, at its place between its neighbours. It knows between which units it was inserted, which decides its place
- * in every replica alike (the algorithm is YATA; docs/protocol/documents.md, section 3).
+ * A run of inserted content in a doubly linked list. It records the units between which it was inserted, from which
+ * every replica derives the same position. The algorithm is YATA; see docs/protocol/documents.md, section 3.
  */
 final class Item extends Struct {
     private static final int REFS = 0x1f;
@@ -22,30 +22,30 @@ final class Item extends Struct {
     @Nullable
     Item right;
 
-    /** The last unit to the left when it was inserted: of whom, and which. */
+    /** The client and clock of the left origin: the unit to the left at the time of insertion. */
     private @Nullable Replica originClient;
 
     private long originClock;
-    /** The first unit to the right when it was inserted. */
+    /** The client and clock of the right origin: the unit to the right at the time of insertion. */
     private @Nullable Replica rightClient;
 
     private long rightClock;
     private @Nullable Parent parent;
 
-    /** Of an entry of a map, or an attribute. */
+    /** The key, if this item is a map entry or an attribute. */
     @Nullable
     String key;
 
     Content content;
     private boolean deleted;
-    /** Not to be collected, since it may be brought back. */
+    /** Whether garbage collection must keep the content, because an undo may restore it. */
     boolean keep;
-    /** Whether a remembered place of its type is here. */
+    /** Whether a search marker of the parent type points to this item. */
     boolean marked;
-    /** Whether it was brought back after it was deleted; by what the store knows, since few are. */
+    /** Whether an undo has restored this item. The store holds the replacement's id, because few items have one. */
     private boolean redone;
 
-    /** As an update has it. */
+    /** Creates an item as it is decoded from an update. */
     Item(
             Replica client,
             long clock,
@@ -68,7 +68,7 @@ final class Item extends Struct {
         this.content = content;
     }
 
-    /** Between two neighbours, by us. */
+    /** Creates a local item between two neighbours. */
     Item(Transaction by, @Nullable Item left, @Nullable Item right, Node parent, @Nullable String key, Content of) {
         this(
                 by.document().own(),
@@ -100,7 +100,7 @@ final class Item extends Struct {
         return rightClient == null ? null : new Id(rightClient, rightClock);
     }
 
-    /** The type that it belongs to, once it is in a document. */
+    /** Returns the parent type. The item must be integrated. */
     Node home() {
         if (parent instanceof Node type) {
             return type;
@@ -144,12 +144,12 @@ final class Item extends Struct {
         deleted = true;
     }
 
-    /** Whether readers see it. */
+    /** Returns whether the item is visible to readers. */
     boolean isThere() {
         return !deleted && content.counts();
     }
 
-    /** What has to come before it and is not there yet; null when nothing is missing. */
+    /** Returns a client whose missing structs this item depends on, or null if there is none. */
     @Nullable
     Replica missing() {
         if (lacks(originClient, originClock)) {
@@ -175,7 +175,7 @@ final class Item extends Struct {
             mend();
             originClient = client;
             originClock = clock - 1;
-            // It goes on where its known part is, whatever it says itself.
+            // The rest continues the known part, so the parent in the update is ignored.
             parent = null;
         }
         Struct leftStruct = originClient == null ? null : store.endingAt(originClient, originClock, transaction);
@@ -190,7 +190,7 @@ final class Item extends Struct {
             type = null;
         }
         if (type == null) {
-            // It was inserted into something of which nothing is left, or too deep.
+            // The parent is garbage-collected, or the item is nested too deeply.
             new Collected(client, clock, length).integrate(transaction, 0);
             return;
         }
@@ -202,7 +202,8 @@ final class Item extends Struct {
 
     private @Nullable Node parent(
             Store store, @Nullable Struct leftStruct, @Nullable Struct rightStruct, Transaction transaction) {
-        // No switch over patterns on the way of loading: a new process would spend longer on making its code.
+        // A pattern switch would be slower here, because a new process must first generate its code while it loads a
+        // document.
         if (parent instanceof Node type) {
             return type;
         }
@@ -222,7 +223,9 @@ final class Item extends Struct {
         return null;
     }
 
-    /** Links it in between its neighbours, or, where others were inserted there at the same time, among them. */
+    /**
+     * Links the item between its neighbours, and resolves conflicts with concurrent insertions at the same position.
+     */
     void place(Transaction transaction, Node type) {
         Item first = left == null ? first(type) : left.right;
         if (first != right && first != null) {
@@ -238,7 +241,7 @@ final class Item extends Struct {
             right = first(type);
         }
         if (key != null && (left != null || right != null)) {
-            // One text for all that a key has had.
+            // All items of one key share a single string instance.
             key = Objects.requireNonNull(left == null ? right : left).key;
         }
         if (right != null) {
@@ -263,19 +266,19 @@ final class Item extends Struct {
         }
     }
 
-    /** The first item of the type, or of those that a key has had. */
+    /** Returns the first item of the type, or the oldest item of this item's key. */
     private @Nullable Item first(Node type) {
         return key == null ? type.first : type.oldest(key);
     }
 
     /**
-     * Which of those that stand between the two neighbours comes before this one. Items with the same left origin are ordered by their
-     * clients; what was inserted after one of them stays with it.
+     * Returns the concurrent item after which this one belongs. Items with the same left origin are ordered by client
+     * id, and an item stays with the item after which it was inserted.
      */
     private @Nullable Item among(Item first) {
         Item place = left;
-        // The sets of the algorithm by numbers: all that were passed have one, and those after the place may still
-        // stand behind this one. They are looked up only where origins differ.
+        // Sequence numbers stand for YATA's two sets: every scanned item has one, and those above placeNumber are the
+        // conflicting items. The map is built only when origins differ.
         IdentityHashMap<Struct, Integer> passed = null;
         Item unnumbered = first;
         int placeNumber = -1;
@@ -327,7 +330,7 @@ final class Item extends Struct {
         content.deleted(transaction);
     }
 
-    /** Cuts it in two; returns the part from {@code at} on, which the store has to get. */
+    /** Splits the item, and returns the part from {@code at} onwards. The caller must add that part to the store. */
     Item split(Transaction transaction, long at) {
         Item rest = new Item(
                 client, clock + at, new Id(client, clock + at - 1), rightOrigin(), parent, key, content.split(at));
@@ -350,7 +353,7 @@ final class Item extends Struct {
         return rest;
     }
 
-    /** Whether what follows in the store was cut off here, or might as well have been written with this. */
+    /** Returns whether the next item was split from this one, or could have been inserted together with it. */
     private boolean continues(Item next) {
         return right == next
                 && next.originClient == client
@@ -369,7 +372,7 @@ final class Item extends Struct {
         }
     }
 
-    /** A cut that will not grow together again may have gone through a letter. */
+    /** Repairs a surrogate pair that a split has separated, if the two parts cannot be merged again. */
     void mendCut() {
         int index = client.find(clock);
         if (index > 0
@@ -410,7 +413,7 @@ final class Item extends Struct {
         length += item.length;
     }
 
-    /** Forgets what it held. */
+    /** Garbage-collects the content. */
     void collect(boolean withItsType) {
         content.collect();
         store().weigh(withItsType ? WEIGHT - weight() : -content.weight());

@@ -7,11 +7,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Edits of lists and of entries by key. */
+/** Local edits of arrays and maps. */
 final class ListEdit {
     private ListEdit() {}
 
-    /** @throws IndexOutOfBoundsException when the list is shorter */
+    /**
+     * Inserts values at an index.
+     *
+     * @throws IndexOutOfBoundsException if the index is outside the list
+     */
     static void insert(Transaction transaction, Node list, long index, List<?> values) {
         if (index < 0 || index > list.length) {
             throw beyond(index, list);
@@ -28,7 +32,7 @@ final class ListEdit {
         list.moved(index, values.size());
     }
 
-    /** Behind everything that was ever there, also what is deleted. */
+    /** Appends values after the last item, even if that item is deleted. */
     static void push(Transaction transaction, Node list, List<?> values) {
         Item last = list.length == 0 ? list.first : list.unit(list.length - 1).item();
         while (last != null && last.right != null) {
@@ -41,7 +45,7 @@ final class ListEdit {
         return new IndexOutOfBoundsException("index " + index + " in a list of " + list.length);
     }
 
-    /** Neighbouring plain values become one item. */
+    /** Inserts values after an item. Adjacent plain values share one item. */
     private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> unconverted) {
         List<@Nullable Object> values = LocalValues.elements(unconverted);
         Item left = behind;
@@ -81,7 +85,7 @@ final class ListEdit {
         return item;
     }
 
-    /** The content of what cannot share an item with others; null for plain values. */
+    /** Returns the content for a value that needs an item of its own, or null for a plain value. */
     private static @Nullable Content alone(@Nullable Object given) {
         if (given instanceof Number || given instanceof String) {
             return null;
@@ -95,9 +99,9 @@ final class ListEdit {
     }
 
     /**
-     * Deletes so many from an index on.
+     * Deletes {@code count} elements from an index onwards.
      *
-     * @throws IndexOutOfBoundsException when there are fewer; those that there are have gone
+     * @throws IndexOutOfBoundsException if the list has fewer; the existing ones are deleted nevertheless
      */
     static void delete(Transaction transaction, Node list, long index, long count) {
         if (count == 0) {
@@ -146,7 +150,7 @@ final class ListEdit {
         }
     }
 
-    /** What is there, in its order. */
+    /** Returns the visible values in order. */
     static List<@Nullable Object> values(Node list) {
         List<@Nullable Object> all = new ArrayList<>((int) list.length);
         for (Item item = list.first; item != null; item = item.right) {

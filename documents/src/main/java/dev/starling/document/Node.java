@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared type as the document has it: a list of items, and entries by key. What it is for people ({@link SharedText} and the others) is
- * decided by whoever opens it first, or by whoever has put it into another one.
+ * The internal state of a shared type: a linked list of items, and entries by key. Its kind, and so its public view
+ * such as {@link SharedText}, is set when it is first opened or inserted into another type.
  */
 final class Node implements Parent {
-    /** Numbered as on the wire. */
+    /** The kinds of shared type. Each ordinal is the kind's number in the update format. */
     enum Kind {
         ARRAY("an array"),
         MAP("a map"),
@@ -22,7 +22,7 @@ final class Node implements Parent {
         FRAGMENT("an XML fragment"),
         HOOK("an XML hook"),
         XML_TEXT("an XML text"),
-        /** A root that others write to, and nobody here has opened yet. */
+        /** A root that has received remote edits but has not been opened locally. */
         UNKNOWN("nothing yet");
 
         final String words;
@@ -40,16 +40,16 @@ final class Node implements Parent {
         }
     }
 
-    /** Types within types are deleted and read by recursion. */
+    /** The nesting limit, which is needed because types are read and deleted recursively. */
     static final int DEPTH_MAX = 200;
 
     private static final int WEIGHT = 250;
 
     private Kind kind;
-    /** How many types are around it. */
+    /** The number of enclosing types. */
     private int depth;
 
-    /** Of an element; of a root the name by which it is opened. */
+    /** The name of an XML element or of a root. */
     final String name;
 
     private @Nullable Document document;
@@ -59,18 +59,21 @@ final class Node implements Parent {
     @Nullable
     Item first;
 
-    /** Units that are there. */
+    /** The number of visible units. */
     long length;
 
     private @Nullable Map<String, Item> entries;
-    /** Where the last search for the oldest of a key has ended: when many set one key at once, each of them asks. */
+    /**
+     * The result of the last {@link #oldest(String)} search. It is cached because concurrent writes to one key each
+     * repeat the search.
+     */
     private @Nullable Item oldest;
 
     private @Nullable Places places;
     private boolean formatted;
     private @Nullable List<Consumer<? super Change>> observers;
     private @Nullable List<Consumer<? super Change>> deepObservers;
-    /** What is to be done once it is in a document. */
+    /** Edits that were made before the type was added to a document, and that run when it is integrated. */
     private @Nullable Runnable early;
 
     Node(Kind kind, String name) {
@@ -86,12 +89,12 @@ final class Node implements Parent {
         return depth < DEPTH_MAX;
     }
 
-    /** Bytes of memory that it takes without its items, about. */
+    /** Returns the approximate memory use in bytes, without the items. */
     long weight() {
         return WEIGHT + 2L * name.length();
     }
 
-    /** A root takes the kind with which it is first opened. */
+    /** Sets the kind of a root when it is first opened, and checks the kind afterwards. */
     void open(Kind wanted) {
         if (kind == Kind.UNKNOWN) {
             kind = wanted;
@@ -119,7 +122,7 @@ final class Node implements Parent {
         return document;
     }
 
-    /** A root belongs to its document from the beginning. */
+    /** Attaches a root to its document. */
     void rootOf(Document owner) {
         document = owner;
     }
@@ -151,7 +154,7 @@ final class Node implements Parent {
         return holder != null && holder.isDeleted();
     }
 
-    /** How others know it. */
+    /** Returns the reference by which updates identify this type. */
     Parent identity() {
         Item item = holder;
         return item == null ? new Root(name) : item.first();
@@ -171,7 +174,7 @@ final class Node implements Parent {
         return entries == null ? null : entries.get(key);
     }
 
-    /** The item that has a unit, and how many units are before it. */
+    /** Returns the item that contains the unit at an index, and the number of units before that item. */
     Places.Place unit(long index) {
         Places present = places;
         if (present == null) {
@@ -181,7 +184,7 @@ final class Node implements Parent {
         return present.find(this, index);
     }
 
-    /** So many units were inserted at an index, or deleted from there on where it is negative. */
+    /** Updates the search markers after an insertion at an index, or after a deletion if {@code count} is negative. */
     void moved(long index, long count) {
         if (places != null && count > 0) {
             places.inserted(index, count);
@@ -190,7 +193,7 @@ final class Node implements Parent {
         }
     }
 
-    /** Others have inserted an item, or delete it, at a place of their own. */
+    /** Updates the search markers after a remote insertion or deletion, whose index is not known. */
     void movedByOthers(Item item, long count) {
         if (places != null) {
             long index = places.index(item);
@@ -202,14 +205,16 @@ final class Node implements Parent {
         }
     }
 
-    /** It has changed in some way that nobody has followed. */
+    /** Discards the search markers after a change that they did not track. */
     void forgetPlaces() {
         if (places != null) {
             places.clear();
         }
     }
 
-    /** It has formats: what one inserts then depends on all that is before it. */
+    /**
+     * Records that the text has formatting. An insertion must then scan all preceding items for the current attributes.
+     */
     void formatted() {
         formatted = true;
     }
@@ -224,7 +229,7 @@ final class Node implements Parent {
         }
     }
 
-    /** Who is told of changes here; deep ones also of those within its types. */
+    /** Returns the observers of this type. Deep observers also receive the changes of nested types. */
     List<Consumer<? super Change>> observers(boolean deep) {
         List<Consumer<? super Change>> present = deep ? deepObservers : observers;
         return present == null ? List.of() : List.copyOf(present);
@@ -265,12 +270,12 @@ final class Node implements Parent {
         if (!item.isDeleted()) {
             item.delete(transaction);
         } else if (item.clock < item.client.before(transaction)) {
-            // Deleted before, and now collected with its type: it may be merged with what is deleted beside it.
+            // The item was deleted earlier and is now collected with its type, so it may merge with deleted neighbours.
             transaction.split(item);
         }
     }
 
-    /** Leaves nothing of what was in it but clocks. */
+    /** Garbage-collects all items of this type. */
     void collectAll() {
         for (Item item = first; item != null; item = item.right) {
             item.collect(true);
@@ -287,7 +292,7 @@ final class Node implements Parent {
         }
     }
 
-    /** The first of the items that a key has had. */
+    /** Returns the oldest item of a key. */
     @Nullable
     Item oldest(String key) {
         Item item = oldest != null && key.equals(oldest.key) ? oldest : entry(key);
@@ -305,7 +310,7 @@ final class Node implements Parent {
         }
     }
 
-    /** Another one of this kind. */
+    /** Returns a new, empty type of the same kind. */
     Node blank() {
         return new Node(kind, name);
     }

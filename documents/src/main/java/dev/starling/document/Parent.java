@@ -1,7 +1,10 @@
 package dev.starling.document;
 
-/** Where an item belongs: a type; before it is in a document, the name of a root or the id of the item that holds the type. */
+/**
+ * The parent of an item. After integration it is a type. Before that, it is the name of a root or the id of the item
+ * that holds the type.
+ */
 sealed interface Parent permits Node, Id, Parent.Root {
-    /** A type that is known by its name. */
+    /** A root type, identified by its name. */
     record Root(String name) implements Parent {}
 }

@@ -6,13 +6,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What has come before something that it needs: invisible, but handed on to others. */
+/**
+ * Structs and deletions whose dependencies have not arrived. Readers do not see them, but they are forwarded to other
+ * replicas.
+ */
 final class Pending {
     private final Map<Replica, List<Struct>> structs = new HashMap<>();
     private final Map<Replica, Long> missing = new HashMap<>();
     private Ranges deletions = new Ranges();
 
-    /** Of the structs, in bytes of memory; and what that was when nothing was there twice. */
+    /** The memory use of the structs in bytes. The next field holds its value after the last deduplication. */
     private long weight;
 
     private long tidyWeight;
@@ -29,7 +32,7 @@ final class Pending {
         });
         waiting.missing().forEach((client, clock) -> missing.merge(client, clock, Math::min));
         if (weight > 2 * tidyWeight) {
-            // Neighbours hand on what waits whenever they are asked.
+            // Duplicates accumulate, because neighbours resend their pending structs in every synchronization.
             structs.putAll(Union.of(List.of(structs)));
             weight = structs.values().stream().mapToLong(Pending::weight).sum();
             tidyWeight = weight;
@@ -40,19 +43,19 @@ final class Pending {
         return some.stream().mapToLong(Struct::weight).sum();
     }
 
-    /** Bytes of memory that it takes, about. */
+    /** Returns the approximate memory use in bytes. */
     long weight() {
         return deletions.isEmpty() ? weight : weight + deletions.weight();
     }
 
-    /** Whether something has come that others wait for. */
+    /** Returns whether a missing dependency has arrived. */
     boolean isReady() {
         return !missing.isEmpty()
                 && missing.entrySet().stream()
                         .anyMatch(need -> need.getValue() < need.getKey().next());
     }
 
-    /** Takes out all that waits, in the order of its clocks. */
+    /** Removes and returns all pending structs, sorted by clock. */
     Map<Replica, List<Struct>> take() {
         Map<Replica, List<Struct>> all = new HashMap<>(structs);
         structs.clear();

@@ -5,32 +5,33 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some units of a list are, so that an edit begins near its index and not at the front. Each place is an item and the number of
- * units before it; they are sorted by that, and made wherever a search has had a long way.
+ * Search markers, which let an edit start near its index instead of at the head of the list. A marker is an item with
+ * the number of visible units before it. Markers are sorted by that number, and are added wherever a search had to take
+ * many steps.
  */
 final class Places {
-    /** Each edit adds to the numbers of those behind it. */
+    /** The number of markers is limited, because each edit updates all markers after it. */
     private static final int MAX = 2048;
 
     private static final int FIRST = 4;
     private static final int STEPS_MAX = 1000;
-    /** So many changes by others are followed; for more it is cheaper to go through the list once. */
+    /** The number of remote changes to track between searches. Beyond that, one scan of the list is cheaper. */
     private static final int FOLLOWED_MAX = 64;
 
     private @Nullable Item[] items = new Item[FIRST];
     private int[] before = new int[FIRST];
     private int size;
-    /** Items from one place to the next. */
+    /** The number of items between two markers. */
     private int spacing = 12;
 
     private int followed;
 
     Places() {}
 
-    /** An item and how many units are before it. */
+    /** An item and the number of visible units before it. */
     record Place(Item item, long before) {}
 
-    /** The item that has a unit. */
+    /** Returns the item that contains the unit at an index. */
     Place find(Node type, long index) {
         followed = 0;
         if (size == MAX) {
@@ -53,7 +54,7 @@ final class Places {
         }
     }
 
-    /** The first place that has more units before it. */
+    /** Returns the slot of the first marker that has more than {@code index} units before it. */
     private int behind(long index) {
         int low = 0;
         int high = size;
@@ -68,7 +69,10 @@ final class Places {
         return low;
     }
 
-    /** How many units are before an item, by the next known place to its left; −1 where that is not worth finding out. */
+    /**
+     * Returns the number of units before an item, using the nearest marker to its left. Returns -1 if that would take
+     * too long.
+     */
     long index(Item item) {
         if (size == 0 || ++followed > FOLLOWED_MAX) {
             return -1;
@@ -113,7 +117,7 @@ final class Places {
         item.marked = true;
     }
 
-    /** Forgets every other one. */
+    /** Removes every second marker. */
     private void thin() {
         for (int i = 0; i < size / 2; i++) {
             Objects.requireNonNull(items[2 * i]).marked = false;
@@ -125,7 +129,10 @@ final class Places {
         spacing = Math.min(STEPS_MAX, spacing + spacing / 2);
     }
 
-    /** Units were inserted at an index. Whether something deleted there is before or behind them is not known: such places are forgotten. */
+    /**
+     * Updates the markers after an insertion. Markers on deleted items at that index are dropped, because they may lie
+     * on either side of it.
+     */
     void inserted(long index, long count) {
         int first = behind(index - 1);
         for (int i = behind(index) - 1; i >= first; i--) {
@@ -136,7 +143,7 @@ final class Places {
         add(first, (int) count);
     }
 
-    /** Units were deleted from an index on. */
+    /** Updates the markers after a deletion. */
     void deleted(long index, long count) {
         int beyond = behind(index + count);
         Arrays.fill(before, behind(index), beyond, (int) index);

@@ -7,15 +7,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a text or a list that stays with what is there while others write: where a cursor is, where a comment belongs. It is the unit
- * beside it, or the end of the type.
+ * A relative position in a text or a list, which keeps its place while other clients edit. Use it for cursors and
+ * comments. It refers to the adjacent unit, or to an end of the type. Instances are immutable.
  */
 public final class Position {
     private static final int UNIT = 0;
     private static final int ROOT = 1;
     private static final int TYPE = 2;
 
-    /** The unit beside it: whose, and which; otherwise an end of the type. */
+    /**
+     * Whether {@code client} and {@code clock} identify the adjacent unit. Otherwise the position is at an end of the
+     * type.
+     */
     private final boolean atUnit;
 
     private final long client;
@@ -32,9 +35,11 @@ public final class Position {
     }
 
     /**
-     * A place in a type.
+     * Returns the position at an index of a type.
      *
-     * @param left whether it stays with the unit to its left, and not with the one to its right
+     * @param type a text or a list that is part of a document
+     * @param index the current index
+     * @param left whether the position sticks to the unit on its left instead of the one on its right
      */
     public static Position at(SharedType type, int index, boolean left) {
         Node node = type.node;
@@ -51,7 +56,7 @@ public final class Position {
         };
     }
 
-    /** As Yjs writes relative positions. */
+    /** Encodes the position as a relative position of Yjs. */
     public byte[] toBytes() {
         ByteWriter out = new ByteWriter(16);
         out.u8(atUnit ? UNIT : root == null ? TYPE : ROOT);
@@ -65,7 +70,11 @@ public final class Position {
         return out.toBytes();
     }
 
-    /** @throws MalformedUpdate when it is none */
+    /**
+     * Decodes a relative position of Yjs.
+     *
+     * @throws MalformedUpdate if the bytes are not a valid position
+     */
     public static Position of(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int kind = in.u8();
@@ -79,10 +88,13 @@ public final class Position {
         return new Position(kind == UNIT, client, clock, root, side == ByteReader.NEGATIVE_ZERO ? 0 : side);
     }
 
-    /** A place as it is now. */
+    /** An absolute position: a type and a current index in it. */
     public record Place(SharedType type, int index) {}
 
-    /** Where it is now; empty where what it belongs to has not come yet, or nothing is left of it. */
+    /**
+     * Resolves the position in a document. The result is empty if its content has not arrived yet or was
+     * garbage-collected.
+     */
     public Optional<Place> in(Document document) {
         if (root != null) {
             return Optional.of(end(document.root(root)));
@@ -113,7 +125,7 @@ public final class Position {
         return new Place(type.view(), side < 0 ? 0 : (int) type.length);
     }
 
-    /** Whether it stays with what is to its left. */
+    /** Returns whether the position sticks to the unit on its left. */
     public boolean isLeft() {
         return side < 0;
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Clocks of several clients: what was deleted. Deletions have no ids of their own, they travel as such ranges. */
+/** A delete set: ranges of clocks by client. Deletions have no ids of their own, so updates carry them in this form. */
 final class Ranges {
-    /** Clocks of one client: beginnings and ends in turn. */
+    /** The clock ranges of one client, stored as alternating start and end values. */
     static final class Spans {
         private long[] ends = new long[4];
         private int size;
@@ -42,7 +42,7 @@ final class Ranges {
             ends[size++] = until;
         }
 
-        /** Brings them in order, and joins those that touch. */
+        /** Sorts the ranges, and merges those that touch or overlap. */
         void settle() {
             if (sorted) {
                 return;
@@ -64,7 +64,7 @@ final class Ranges {
             }
         }
 
-        /** Whether it has all clocks from one until before another. */
+        /** Returns whether all clocks from {@code clock} up to, but not including, {@code end} are covered. */
         boolean contains(long clock, long end) {
             settle();
             int low = 0;
@@ -83,7 +83,7 @@ final class Ranges {
         }
     }
 
-    /** Bytes of memory that a range takes at most. */
+    /** The maximum memory use of one range, in bytes. */
     private static final int WEIGHT = 32;
 
     private final Map<Replica, Spans> byClient = new LinkedHashMap<>();
@@ -137,7 +137,7 @@ final class Ranges {
         return true;
     }
 
-    /** Whose clocks these are, the highest id first. */
+    /** Returns the clients that have ranges, with the highest id first. */
     List<Replica> clients() {
         if (byClient.isEmpty()) {
             return List.of();
@@ -168,7 +168,10 @@ final class Ranges {
         }
     }
 
-    /** Visits what lies in these ranges, in the order in which they came; structs that go beyond them are cut. */
+    /**
+     * Visits the structs in these ranges, with the clients in insertion order. A struct that crosses a boundary is
+     * split.
+     */
     void visit(Transaction transaction, Consumer<Struct> visitor) {
         Store store = transaction.document().store();
         for (Map.Entry<Replica, Spans> entry : List.copyOf(byClient.entrySet())) {
@@ -189,7 +192,7 @@ final class Ranges {
         }
     }
 
-    /** Takes what is read, range by range. */
+    /** A callback for each decoded range. */
     interface Sink {
         void range(Replica client, long from, long length);
     }
@@ -203,7 +206,8 @@ final class Ranges {
                 long from = in.deletionClock();
                 long length = in.deletionLength();
                 in.in().weigh(WEIGHT);
-                // No client has more; without an end, format 2 adds up to any number.
+                // No client has higher clocks. The limit is needed because the deltas of format 2 can add up to any
+                // number.
                 if (from >= 0 && from < Struct.CLOCK_MAX) {
                     sink.range(client, from, Math.min(length, Struct.CLOCK_MAX - from));
                 }
@@ -211,7 +215,7 @@ final class Ranges {
         }
     }
 
-    /** Everything that is deleted in a document. */
+    /** Returns the delete set of a whole document. */
     static Ranges deletedIn(Store store) {
         Ranges all = new Ranges();
         for (Replica client : store.writers()) {

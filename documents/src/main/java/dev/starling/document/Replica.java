@@ -4,23 +4,26 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** All that one client has written, without gaps, in the order of its clocks. */
+/** All structs of one client, in clock order and without gaps. */
 final class Replica {
     private static final Struct[] NONE = {};
 
-    /** After so many steps a search halves what is left, so that no clocks make it slow. */
+    /**
+     * The number of interpolation steps after which a search falls back to bisection, so that no clock distribution
+     * makes it slow.
+     */
     private static final int GUESSES = 4;
 
-    /** 32 bits with Yjs 13, 53 with others; compared as numbers. */
+    /** The client id. Yjs 13 uses 32 bits, and other implementations use 53. */
     final long id;
 
     private Struct[] structs = NONE;
     private int size;
 
-    /** Where the last search ended: the next one is mostly for a neighbour. */
+    /** The index at which the last search ended. The next search is usually for a neighbour. */
     private int found;
 
-    /** How it has grown in the transactions that are not over. */
+    /** The head of the list that records this client's clock before each unfinished transaction. */
     private Transaction.@Nullable Growth oldest;
 
     private Transaction.@Nullable Growth newest;
@@ -37,17 +40,17 @@ final class Replica {
         return structs[index];
     }
 
-    /** The clock of what comes next: how much of it is known. */
+    /** Returns the next expected clock. */
     long next() {
         return size == 0 ? 0 : structs[size - 1].end();
     }
 
-    /** The state before a transaction that is not over. */
+    /** Returns the next expected clock as it was before an unfinished transaction. */
     long before(Transaction transaction) {
         return from(transaction.number);
     }
 
-    /** The state at its end. */
+    /** Returns the next expected clock at the end of an unfinished transaction. */
     long after(Transaction transaction) {
         return from(transaction.number + 1);
     }
@@ -64,7 +67,10 @@ final class Replica {
         return growth.before;
     }
 
-    /** Appends; returns something when it is the first time in this transaction. */
+    /**
+     * Appends a struct. Returns a new record if this is the client's first struct in the transaction, and null
+     * otherwise.
+     */
     Transaction.@Nullable Growth append(Struct struct, Transaction transaction) {
         Transaction.Growth first = null;
         if (newest == null || newest.by != transaction) {
@@ -80,7 +86,7 @@ final class Replica {
         return first;
     }
 
-    /** The place of the struct that has a clock, which must be known. */
+    /** Returns the index of the struct that contains a clock. The clock must be known. */
     int find(long clock) {
         int low = 0;
         int high = size - 1;
@@ -102,7 +108,7 @@ final class Replica {
             if (step == 0) {
                 middle = middle < low ? low : high;
             } else if (step < GUESSES && low < high) {
-                // Clocks are spread evenly more often than not.
+                // Interpolation is fast because clocks are usually spread evenly.
                 long first = structs[low].clock;
                 double share = (double) (clock - first) / (structs[high].clock - first + 1);
                 middle = share < 1 ? low + (int) (share * (high - low)) : high;
@@ -113,7 +119,7 @@ final class Replica {
         throw new IllegalStateException("clock " + clock + " of client " + id + " is missing");
     }
 
-    /** The oldest transaction in which it has grown is over. */
+    /** Removes the record of the oldest transaction, which has finished. */
     void settle() {
         oldest = Objects.requireNonNull(oldest).next;
         if (oldest == null) {
@@ -135,16 +141,16 @@ final class Replica {
     }
 
     /**
-     * Merges a struct with those before it as far as that goes.
+     * Merges a struct with as many preceding structs as possible.
      *
-     * @return how many there are fewer
+     * @return the number of structs that were removed
      */
     int mergeToLeft(int index, Store store) {
         int at = index;
         while (at > 0 && structs[at - 1].isContinuedBy(structs[at])) {
             at--;
         }
-        // From the left, so that each unit is copied once.
+        // Merging from the left copies each unit only once.
         for (int i = at + 1; i <= index; i++) {
             structs[at].merge(structs[i]);
             store.weigh(-structs[i].ownWeight());

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of a room with a password, as {@code y-webrtc} seals them: whoever forwards them reads nothing. */
+/**
+ * Encrypts the signalling messages of a password-protected room as {@code y-webrtc} does, so that the signalling server
+ * cannot read them. The cipher is AES-GCM.
+ */
 public final class RoomSeal {
     private static final String CIPHER = "AES-GCM";
 
@@ -19,13 +22,19 @@ public final class RoomSeal {
         seal = new PasswordSeal(password, room);
     }
 
+    /** Encrypts a message with an initialization vector from {@code random}, which should be a secure generator. */
     public byte[] seal(@Nullable Object message, RandomGenerator random) {
         byte[] iv = new byte[PasswordSeal.IV_BYTES];
         random.nextBytes(iv);
         return seal(message, iv);
     }
 
-    /** @param iv 12 bytes that are never used again */
+    /**
+     * Encrypts a message with the given initialization vector.
+     *
+     * @param message a value that a shared map could hold, except a shared type
+     * @param iv 12 bytes that must never be reused with this password
+     */
     public byte[] seal(@Nullable Object message, byte[] iv) {
         ByteWriter plain = new ByteWriter();
         Values.write(plain, Values.of(message));
@@ -37,14 +46,14 @@ public final class RoomSeal {
     }
 
     /**
-     * The message, or empty where it was sealed with another password.
+     * Decrypts a message. The result is empty if it was encrypted with another password.
      *
-     * @throws MalformedUpdate when it is none
+     * @throws MalformedUpdate if the bytes are not an encrypted message
      */
     public Optional<Object> open(byte[] sealed) {
         ByteReader in = new ByteReader(sealed);
         if (!in.string().equals(CIPHER)) {
-            throw new MalformedUpdate("a message that is sealed in an unknown way");
+            throw new MalformedUpdate("the message is encrypted with an unknown algorithm");
         }
         byte[] iv = in.block();
         byte[] box = in.block();

@@ -3,8 +3,8 @@ package dev.starling.document;
 import java.lang.reflect.Array;
 
 /**
- * Units in an array, of as narrow a type as they allow. What is written one by one is appended, and a long run is cut again and again:
- * neither copies the whole each time.
+ * Content whose units lie in an array of the narrowest possible element type. Appending single units and splitting a
+ * long run repeatedly do not copy the whole array each time.
  */
 abstract sealed class Run extends Content permits Content.Row, Content.Text {
     Object units;
@@ -17,16 +17,16 @@ abstract sealed class Run extends Content permits Content.Row, Content.Text {
         this.size = size;
     }
 
-    /** Another one of this kind in the same array. */
+    /** Returns a run of the same kind that shares this array. */
     abstract Run part(int begin, int count);
 
-    /** An empty array of the type that it has now. */
+    /** Returns an empty array of the current element type. */
     abstract Object array(int capacity);
 
-    /** Changes to the type that has room for any unit. */
+    /** Converts the array to the element type that can hold any unit. */
     abstract void widen();
 
-    /** Others have these units of the array now. */
+    /** Clears array slots whose units have moved to another run. */
     void release(int begin, int count) {}
 
     @Override
@@ -41,7 +41,7 @@ abstract sealed class Run extends Content permits Content.Row, Content.Text {
         from = 0;
     }
 
-    /** The shorter part moves out. */
+    /** Copies the shorter part into a new array. */
     @Override
     final Content split(long at) {
         Run right = part(from + (int) at, size - (int) at);

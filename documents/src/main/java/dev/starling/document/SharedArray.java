@@ -5,11 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A list of values and shared types. */
+/**
+ * A shared list of values and nested shared types ({@code Y.Array} in Yjs). It accepts the values that
+ * {@link SharedMap#set} describes, except a {@code BigInteger}. It is not thread-safe.
+ */
 public final class SharedArray extends SharedType {
     private final List<@Nullable Object> early = new ArrayList<>(0);
 
-    /** To be put into a document. */
+    /** Creates a list that can be inserted into a document. */
     public SharedArray(Object... values) {
         super(new Node(Node.Kind.ARRAY, ""));
         early.addAll(LocalValues.elements(Arrays.asList(values)));
@@ -20,11 +23,16 @@ public final class SharedArray extends SharedType {
         super(node);
     }
 
+    /** Returns the number of elements. */
     public int size() {
         return (int) node.length;
     }
 
-    /** @throws IndexOutOfBoundsException when there are fewer */
+    /**
+     * Returns the element at an index.
+     *
+     * @throws IndexOutOfBoundsException if the index is outside the list
+     */
     public @Nullable Object get(int index) {
         if (index < 0 || index >= node.length) {
             throw new IndexOutOfBoundsException("index " + index + " in a list of " + node.length);
@@ -33,7 +41,12 @@ public final class SharedArray extends SharedType {
         return place.item().content.value(index - place.before());
     }
 
-    /** @throws IndexOutOfBoundsException when the list is shorter */
+    /**
+     * Inserts values at an index.
+     *
+     * @throws IndexOutOfBoundsException if the index is negative or greater than the size
+     * @throws IllegalArgumentException if a value is not supported
+     */
     public void insert(int index, List<?> values) {
         if (node.document() == null) {
             early.addAll(index, LocalValues.elements(values));
@@ -42,7 +55,12 @@ public final class SharedArray extends SharedType {
         }
     }
 
-    /** Appends; what several people append at the same time is not mixed with what was deleted at the end. */
+    /**
+     * Appends values. They are placed after any deleted elements at the end, so that concurrent appends are not
+     * interleaved with those.
+     *
+     * @throws IllegalArgumentException if a value is not supported
+     */
     public void push(Object... values) {
         if (node.document() == null) {
             early.addAll(LocalValues.elements(Arrays.asList(values)));
@@ -51,7 +69,11 @@ public final class SharedArray extends SharedType {
         }
     }
 
-    /** @throws IndexOutOfBoundsException when there are fewer; those that there are have gone */
+    /**
+     * Deletes {@code count} elements from an index onwards.
+     *
+     * @throws IndexOutOfBoundsException if the list has fewer; the existing ones are deleted nevertheless
+     */
     public void delete(int index, int count) {
         if (node.document() == null) {
             early.subList(index, index + count).clear();

@@ -4,11 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Values and shared types by key. Of two who set a key at the same time one wins, the same for all. */
+/**
+ * A shared map from strings to values and nested shared types ({@code Y.Map} in Yjs). If two clients set a key
+ * concurrently, the same value wins in every replica. It is not thread-safe.
+ */
 public final class SharedMap extends SharedType {
     private final Map<String, @Nullable Object> early = new LinkedHashMap<>(0);
 
-    /** To be put into a document. */
+    /** Creates a map that can be inserted into a document. */
     public SharedMap() {
         super(new Node(Node.Kind.MAP, ""));
         node.early(() -> early.forEach(this::set));
@@ -18,12 +21,16 @@ public final class SharedMap extends SharedType {
         super(node);
     }
 
-    /** Returns the value in the form that {@link #set} describes, or null if there is none. Do not modify a returned list or map. */
+    /**
+     * Returns the value in the form that {@link #set} describes, or null if there is none. A returned list or map is
+     * unmodifiable.
+     */
     public @Nullable Object get(String key) {
         Item item = node.entry(LocalValues.string(key));
         return item == null || item.isDeleted() ? null : item.content.value(item.length - 1);
     }
 
+    /** Returns whether the map contains a key, even if its value is null. */
     public boolean has(String key) {
         Item item = node.entry(LocalValues.string(key));
         return item != null && !item.isDeleted();
@@ -43,7 +50,7 @@ public final class SharedMap extends SharedType {
         }
     }
 
-    /** Whoever sets the key at the same time wins. */
+    /** Removes a key. A concurrent {@link #set} of that key wins over the removal. */
     public void delete(String key) {
         if (node.document() == null) {
             early.remove(LocalValues.string(key));
@@ -52,10 +59,16 @@ public final class SharedMap extends SharedType {
         }
     }
 
+    /**
+     * Removes all entries in one transaction.
+     *
+     * @throws IllegalStateException if the map is not part of a document
+     */
     public void clear() {
         edit(transaction -> toMap().keySet().forEach(key -> ListEdit.remove(transaction, node, key)));
     }
 
+    /** Returns the number of entries. This takes linear time. */
     public int size() {
         return toMap().size();
     }

@@ -7,11 +7,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Text that several people write, with formats if they like. Indices count units of UTF-16, as {@link String} does. */
+/**
+ * A shared text with optional formatting attributes ({@code Y.Text} in Yjs). Indices count UTF-16 code units, as in
+ * {@link String}. It is not thread-safe.
+ */
 public final class SharedText extends SharedType {
     private final List<Runnable> early = new ArrayList<>(0);
 
-    /** To be put into a document. */
+    /** Creates a text that can be inserted into a document. */
     public SharedText(String text) {
         this(text, Node.Kind.TEXT);
     }
@@ -26,12 +29,12 @@ public final class SharedText extends SharedType {
         super(node);
     }
 
-    /** A text within XML. */
+    /** Creates an XML text that can be inserted into an {@link XmlFragment}. */
     public static SharedText ofXml(String text) {
         return new SharedText(text, Node.Kind.XML_TEXT);
     }
 
-    /** Now, or as soon as it is in a document. */
+    /** Runs an edit now, or when the text is added to a document. */
     private void change(Consumer<Transaction> edit) {
         if (node.document() == null) {
             early.add(() -> edit(edit));
@@ -40,11 +43,15 @@ public final class SharedText extends SharedType {
         }
     }
 
+    /** Returns the length in UTF-16 code units. Each embedded value counts as one. */
     public int length() {
         return (int) node.length;
     }
 
-    /** Inserts text with the formats of what is before it; behind the end it comes at the end. An unpaired surrogate becomes U+FFFD. */
+    /**
+     * Inserts text with the attributes of the preceding character. An index beyond the end appends. An unpaired
+     * surrogate becomes U+FFFD.
+     */
     public void insert(int index, String text) {
         if (!text.isEmpty()) {
             change(transaction -> {
@@ -54,7 +61,11 @@ public final class SharedText extends SharedType {
         }
     }
 
-    /** Inserts text with exactly these formats. */
+    /**
+     * Inserts text with exactly the given attributes.
+     *
+     * @throws IllegalArgumentException if JSON cannot represent an attribute's value
+     */
     public void insert(int index, String text, Map<String, ?> formats) {
         if (!text.isEmpty()) {
             Map<String, @Nullable Object> converted = LocalValues.formats(formats);
@@ -63,7 +74,11 @@ public final class SharedText extends SharedType {
         }
     }
 
-    /** Inserts a value, such as a picture's address, or a shared type; it counts as one unit. */
+    /**
+     * Inserts a JSON value, such as the address of an image, or a new shared type. It counts as one unit.
+     *
+     * @throws IllegalArgumentException if JSON cannot represent the value or an attribute
+     */
     public void embed(int index, Object value, Map<String, ?> formats) {
         Object embed = embeddable(value);
         Map<String, @Nullable Object> converted = LocalValues.formats(formats);
@@ -78,14 +93,18 @@ public final class SharedText extends SharedType {
         return value instanceof SharedType type ? new Content.Nested(type.free()) : new Content.Embed(value);
     }
 
-    /** Deletes so many units, as far as there are any. */
+    /** Deletes up to {@code count} units from an index onwards. */
     public void delete(int index, int count) {
         if (count > 0) {
             change(transaction -> TextCursor.at(transaction, node, index).delete(count));
         }
     }
 
-    /** Gives a part formats; null takes one away. */
+    /**
+     * Sets formatting attributes on a range. A null value removes the attribute.
+     *
+     * @throws IllegalArgumentException if JSON cannot represent an attribute's value
+     */
     public void format(int index, int count, Map<String, ?> formats) {
         if (count > 0) {
             Map<String, @Nullable Object> converted = LocalValues.formats(formats);
@@ -98,7 +117,7 @@ public final class SharedText extends SharedType {
         }
     }
 
-    /** Does several edits, as editors describe them. */
+    /** Applies a delta in one transaction. */
     public void apply(List<Delta> steps) {
         change(transaction -> {
             TextCursor cursor = new TextCursor(transaction, node);
@@ -119,7 +138,7 @@ public final class SharedText extends SharedType {
         });
     }
 
-    /** The whole content: texts with equal formats, values and types. */
+    /** Returns the content as insertions: runs of text with equal attributes, embedded values and nested types. */
     public List<Delta> content() {
         List<Delta> all = new ArrayList<>();
         Map<String, @Nullable Object> inForce = new LinkedHashMap<>();
@@ -148,26 +167,28 @@ public final class SharedText extends SharedType {
         return all;
     }
 
-    /** Attributes of the text as a whole. */
+    /** Returns a copy of the attributes of the text as a whole. */
     public Map<String, @Nullable Object> attributes() {
         return ListEdit.entries(node);
     }
 
+    /** Sets an attribute of the text as a whole, with a value as in {@link SharedMap#set}. */
     public void attribute(String key, @Nullable Object value) {
         Object converted = LocalValues.entry(value);
         change(transaction -> ListEdit.set(transaction, node, key, converted));
     }
 
+    /** Removes an attribute of the text as a whole. */
     public void removeAttribute(String key) {
         change(transaction -> ListEdit.remove(transaction, node, key));
     }
 
-    /** Whether it is a text within XML. */
+    /** Returns whether this is an XML text. */
     public boolean isXml() {
         return node.kind() == Node.Kind.XML_TEXT;
     }
 
-    /** The text alone, without values and formats. */
+    /** Returns the plain text, without embedded values and formatting. */
     @Override
     public String toString() {
         StringBuilder all = new StringBuilder((int) Math.min(node.length, 1 << 20));

@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something in a document that several people can change at once. One that was just made can be filled, and becomes part of a document
- * when it is put into another one; it is read from then on.
+ * The base class of the CRDT types in a document. A new instance can be filled at once, but it can be read only after
+ * it has been inserted into a type that is part of a document. Shared types are not thread-safe.
  */
 public abstract sealed class SharedType permits SharedText, SharedArray, SharedMap, XmlFragment, XmlHook {
     final Node node;
@@ -28,24 +28,24 @@ public abstract sealed class SharedType permits SharedText, SharedArray, SharedM
         };
     }
 
-    /** The node, for whoever puts it into a document; once. */
+    /** Returns the node for insertion into a document, which is allowed only once. */
     Node free() {
         if (node.document() != null) {
-            throw new IllegalArgumentException("it is part of a document already; make another one");
+            throw new IllegalArgumentException("this shared type is already part of a document; create a new one");
         }
         return node;
     }
 
-    /** The document; while there is none it cannot be read. */
+    /** Returns the document, and throws if this type is not part of one. */
     Document document() {
         Document document = node.document();
         if (document == null) {
-            throw new IllegalStateException("it is in no document yet: put it into one before you read it");
+            throw new IllegalStateException("this shared type is not part of a document yet; insert it into one first");
         }
         return document;
     }
 
-    /** Edits in a transaction. */
+    /** Runs an edit in a transaction. */
     void edit(Consumer<Transaction> edit) {
         document().edit(null, transaction -> {
             edit.accept(transaction);
@@ -53,35 +53,38 @@ public abstract sealed class SharedType permits SharedText, SharedArray, SharedM
         });
     }
 
-    /** What ends telling. */
+    /** The registration of an observer. Closing it removes the observer. */
     @FunctionalInterface
     public interface Observation extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Tells of changes here: once after each transaction, before anything else is done. Edits by the observer are a change of their own. */
+    /**
+     * Adds an observer, which is called once after each transaction that changes this type, on the thread that made the
+     * change. Edits by the observer form a transaction of their own.
+     */
     public Observation observe(Consumer<? super Change> observer) {
         node.observe(observer, false);
         return () -> node.forget(observer);
     }
 
-    /** The same also of changes in whatever is within it. */
+    /** Like {@link #observe}, but also reports the changes of all nested types. */
     public Observation observeDeep(Consumer<? super Change> observer) {
         node.observe(observer, true);
         return () -> node.forget(observer);
     }
 
-    /** The keys and indices by which it is found from its root on; empty for a root. */
+    /** Returns the keys and indices that lead from the root to this type. The list is empty for a root. */
     public List<Object> path() {
         return Change.path(node, null);
     }
 
-    /** Values as JSON has them, with shared types as plain ones. */
+    /** Converts a nested shared type with {@code convert}, and returns any other value unchanged. */
     static @Nullable Object plain(@Nullable Object value, Function<SharedType, @Nullable Object> convert) {
         return value instanceof SharedType type ? convert.apply(type) : value;
     }
 
-    /** Its content as plain values: texts, lists and maps. */
+    /** Returns a copy of the content as plain strings, lists and maps. */
     public abstract @Nullable Object toPlain();
 }

@@ -2,7 +2,10 @@ package dev.starling.document;
 
 import dev.starling.document.wire.StructWriter;
 
-/** A hole in a merged update: clocks of which it has nothing. Never in a document. */
+/**
+ * A gap in a merged update: a range of clocks for which it has no content ({@code Skip} in Yjs). It never occurs in a
+ * document.
+ */
 final class Skipped extends Struct {
     static final int REF = 10;
 
@@ -22,12 +25,12 @@ final class Skipped extends Struct {
 
     @Override
     void merge(Struct next) {
-        throw new IllegalStateException("a hole is in no store");
+        throw new IllegalStateException("a skip struct cannot be merged");
     }
 
     @Override
     void integrate(Transaction transaction, long known) {
-        throw new IllegalStateException("a hole has nothing to put into a document");
+        throw new IllegalStateException("a skip struct cannot be integrated");
     }
 
     @Override

@@ -2,9 +2,16 @@ package dev.starling.document;
 
 import dev.starling.document.wire.ByteWriter;
 
-/** A moment in a document's history, in a few bytes: what was deleted by then, and how much of each client was known. */
+/**
+ * A Yjs snapshot: the delete set and the state vector of a document at one moment.
+ *
+ * @param format1 the snapshot in update format 1
+ * @param format2 the snapshot in update format 2
+ */
 public record Snapshot(byte[] format1, byte[] format2) {
-    /** As of now. To read the past from it later, the document must not let go of what is deleted. */
+    /**
+     * Takes a snapshot of the current state. Reading that state later requires a document without garbage collection.
+     */
     public static Snapshot of(Document document) {
         return new Snapshot(write(document, false), write(document, true));
     }

@@ -9,20 +9,20 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All that is known, by who has written it. */
+/** All structs of a document, by client. */
 final class Store {
     static final Comparator<Replica> HIGHEST_FIRST = (one, other) -> Long.compare(other.id, one.id);
 
     private static final int REPLICA_WEIGHT = 80;
 
-    /** By the hash of their ids, or at the next place that is free; a map would take as much memory as a client's one edit. */
+    /** An open-addressing hash table by client id. A map entry would need as much memory as a client's single edit. */
     private @Nullable Replica[] replicas = new Replica[4];
 
     private int count;
-    /** Odd, and another one in each copy: nobody who does not know it chooses ids that meet at one place. */
+    /** An odd multiplier that differs between replicas, so that a remote peer cannot choose colliding ids. */
     private final long scatter;
 
-    /** What has brought an item back after it was deleted. */
+    /** The id of the item that replaced each restored item. */
     private final IdentityHashMap<Item, Id> redone = new IdentityHashMap<>(0);
 
     private long weight;
@@ -32,7 +32,7 @@ final class Store {
         scatter = (seed + 1) * 0x9e37_79b9_7f4a_7c15L | 1;
     }
 
-    /** Bytes of memory that all of it takes, about. */
+    /** Returns the approximate memory use in bytes. */
     long weight() {
         return weight;
     }
@@ -73,7 +73,10 @@ final class Store {
         return replica;
     }
 
-    /** A client that an update names: whoever names ever new ones fills the document, also where nothing comes of them. */
+    /**
+     * Returns the entry for a client that an update mentions. New ids count against the memory limit, even if they
+     * bring no content.
+     */
     Replica named(long client) {
         Replica replica = known(client);
         if (replica == null && weight + REPLICA_WEIGHT > weightMax) {
@@ -86,7 +89,7 @@ final class Store {
         return redone;
     }
 
-    /** Those who have written something, the highest id first, as updates have them. */
+    /** Returns the clients that have structs, with the highest id first, as updates order them. */
     List<Replica> writers() {
         List<Replica> writers = new ArrayList<>(count);
         for (Replica replica : replicas) {
@@ -100,7 +103,7 @@ final class Store {
 
     private static int find(Replica replica, long clock) {
         if (clock >= replica.next()) {
-            throw new MalformedUpdate("something refers to itself, or to what comes after it");
+            throw new MalformedUpdate("a struct refers to itself or to a later struct");
         }
         return replica.find(clock);
     }
@@ -109,7 +112,7 @@ final class Store {
         return replica.at(find(replica, clock));
     }
 
-    /** The struct that ends with this unit; one that goes on is cut. */
+    /** Returns the struct that ends at this clock, splitting an item if necessary. */
     Struct endingAt(Replica replica, long clock, Transaction transaction) {
         int index = find(replica, clock);
         Struct struct = replica.at(index);
@@ -119,7 +122,7 @@ final class Store {
         return struct;
     }
 
-    /** The struct that begins with this unit; one that began before is cut. */
+    /** Returns the struct that starts at this clock, splitting an item if necessary. */
     Struct beginningAt(Replica replica, long clock, Transaction transaction) {
         int index = find(replica, clock);
         Struct struct = replica.at(index);
@@ -131,7 +134,7 @@ final class Store {
         return struct;
     }
 
-    /** An item and one of its units: where something is that was deleted, and maybe brought back since. */
+    /** A struct and an offset in it: the current location of a unit that an undo may have restored. */
     record Found(Struct struct, long unit) {}
 
     Found followed(Replica replica, long clock) {
@@ -145,7 +148,7 @@ final class Store {
         return new Found(struct, unit);
     }
 
-    /** The part of an item from one of its units on. */
+    /** Splits an item at an offset, and returns the second part. */
     static Item cut(Item item, long at, Transaction transaction) {
         Item rest = item.split(transaction, at);
         item.client.insert(item.client.find(item.clock) + 1, rest);

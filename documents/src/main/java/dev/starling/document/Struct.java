@@ -2,12 +2,12 @@ package dev.starling.document;
 
 import dev.starling.document.wire.StructWriter;
 
-/** A part of what one client has written: it covers {@code length} clocks from {@code clock} on. */
+/** The unit of the Yjs data model: {@code length} consecutive clocks of one client, starting at {@code clock}. */
 abstract sealed class Struct permits Item, Collected, Skipped {
-    /** The highest number of the formats. */
+    /** The highest clock that the formats can represent. */
     static final long CLOCK_MAX = (1L << 53) - 1;
 
-    /** Bytes of memory that one takes beside what it holds, about. */
+    /** The approximate memory use of a struct without its content, in bytes. */
     static final int WEIGHT = 130;
 
     final Replica client;
@@ -24,30 +24,30 @@ abstract sealed class Struct permits Item, Collected, Skipped {
         return clock + length;
     }
 
-    /** Bytes of memory, about, without what it holds: what is saved when it is merged. */
+    /** Returns the approximate memory use without the content, in bytes. Merging saves this amount. */
     long ownWeight() {
         return WEIGHT;
     }
 
-    /** The same with what it holds. */
+    /** Returns the approximate memory use with the content, in bytes. */
     long weight() {
         return ownWeight();
     }
 
     abstract boolean isDeleted();
 
-    /** Whether it can be one with what follows it in the store. */
+    /** Returns whether the following struct in the store can be merged into this one. */
     abstract boolean isContinuedBy(Struct next);
 
-    /** Takes that in. */
+    /** Merges the following struct into this one. */
     abstract void merge(Struct next);
 
-    /** Puts it into a document, without the first units, which are known already. */
+    /** Integrates the struct into a document, skipping the first {@code known} units. */
     abstract void integrate(Transaction transaction, long known);
 
-    /** Writes it without its first units. */
+    /** Encodes the struct, skipping the first {@code from} units. */
     abstract void write(StructWriter out, long from);
 
-    /** The part from a unit on, of something that no document has yet. */
+    /** Returns a copy without the first units. The struct must not be integrated yet. */
     abstract Struct without(long first);
 }

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The first part of an update: what was written, by client. */
+/** Encodes and decodes the first section of an update: the structs of each client. */
 final class Structs {
     private static final int REFS = 0x1f;
     private static final Node.Kind[] KINDS = Node.Kind.values();
 
     private Structs() {}
 
-    /** Reads all; of a client that comes twice the last list counts. */
+    /** Decodes all structs. If a client occurs twice, its last list counts. */
     static Map<Replica, List<Struct>> read(StructReader in, Store store) {
         Map<Replica, List<Struct>> all = new LinkedHashMap<>();
         long clients = in.number();
@@ -28,7 +28,7 @@ final class Structs {
             List<Struct> structs = new ArrayList<>();
             for (long j = 0; j < count; j++) {
                 Struct struct = read(in, store, client, clock);
-                // Its values were weighed as they were read.
+                // The values were already counted while they were read.
                 in.in().weigh(struct.ownWeight());
                 structs.add(struct);
                 clock += struct.length;
@@ -41,7 +41,7 @@ final class Structs {
         return all;
     }
 
-    /** Bytes of memory that those take which the document does not have yet. */
+    /** Returns the memory in bytes that the structs need which the document does not have yet. */
     static long weightOfNews(Map<Replica, List<Struct>> all) {
         long weight = 0;
         for (List<Struct> structs : all.values()) {
@@ -74,13 +74,13 @@ final class Structs {
             throw new MalformedUpdate("a number is out of range");
         }
         if (isAhead(origin, client, clock) || isAhead(rightOrigin, client, clock) || isAhead(parent, client, clock)) {
-            // Found out later, it would keep all that waits with it from being taken in.
-            throw new MalformedUpdate("something refers to itself, or to what comes after it");
+            // If this were detected only during integration, it would block all other pending structs.
+            throw new MalformedUpdate("a struct refers to itself or to a later struct");
         }
         return new Item(client, clock, origin, rightOrigin, parent, key, content(ref, in));
     }
 
-    /** Differences of format 2 add up to anything. */
+    /** Returns whether a clock is out of range. The deltas of format 2 can add up to any number. */
     private static boolean isBeyond(@Nullable Parent named) {
         return named instanceof Id id && id.clock() > Struct.CLOCK_MAX;
     }
@@ -122,12 +122,12 @@ final class Structs {
         };
     }
 
-    @SuppressWarnings("unchecked") // whatever is read as a map has texts as keys
+    @SuppressWarnings("unchecked") // A decoded map always has string keys.
     private static Map<String, @Nullable Object> options(@Nullable Object read) {
         return read instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 
-    /** Writes what somebody lacks who knows each client until the clock that is said. */
+    /** Encodes the structs from each client's {@code known} clock onwards. */
     static void write(StructWriter out, Store store, ToLongFunction<Replica> known) {
         List<Replica> news = new ArrayList<>();
         for (Replica client : store.writers()) {
@@ -141,7 +141,7 @@ final class Structs {
         }
     }
 
-    /** Writes what has come with a transaction. */
+    /** Encodes the structs that a transaction has added. */
     static void write(StructWriter out, Transaction transaction) {
         List<Transaction.Growth> grown = transaction.grown();
         if (grown.size() > 1) {
@@ -165,7 +165,7 @@ final class Structs {
         }
     }
 
-    /** Writes lists that are in no document. */
+    /** Encodes lists of structs that are not part of a document. */
     static void write(StructWriter out, Map<Replica, List<Struct>> all) {
         List<Replica> clients = new ArrayList<>(all.keySet());
         clients.removeIf(client -> all.getOrDefault(client, List.of()).isEmpty());

@@ -4,13 +4,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document as a value of another: only its name and options are part of that one. Whoever wants its content opens a {@link Document}
- * of his own and has it synchronised under this name.
+ * A reference to another document, used as a value. Only its id and options are part of the enclosing document. To read
+ * its content, open a {@link Document} and synchronize it under that id.
  *
- * @param options such as {@code gc}, {@code autoLoad} and {@code meta}, where they are not as usual
+ * @param guid the id of the referenced document
+ * @param options the Yjs options that differ from their defaults, such as {@code gc}, {@code autoLoad} and {@code meta}
  */
 public record SubDocument(String guid, Map<String, @Nullable Object> options) {
-    /** With the usual options. */
+    /** Creates a reference with the default options. */
     public SubDocument(String guid) {
         this(guid, Map.of());
     }

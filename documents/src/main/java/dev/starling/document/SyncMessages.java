@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages by which two copies of a document become equal: each sends its state vector, gets what it lacks, and then every update. As
- * {@code y-protocols} has them.
+ * The sync protocol of {@code y-protocols}. Each replica sends its state vector, receives the updates that it lacks,
+ * and then receives every further update.
  */
 public final class SyncMessages {
     private static final int VECTOR = 0;
@@ -17,11 +17,12 @@ public final class SyncMessages {
 
     private SyncMessages() {}
 
-    /** What a copy says first. */
+    /** Returns the first message of a replica (SyncStep1), which contains its state vector. */
     public static byte[] hello(Document document) {
         return message(VECTOR, document.stateVector());
     }
 
+    /** Wraps an update in format 1 in a message. */
     public static byte[] update(byte[] update) {
         return message(UPDATE, update);
     }
@@ -34,11 +35,13 @@ public final class SyncMessages {
     }
 
     /**
-     * Takes in a message.
+     * Handles a received message.
      *
-     * @param origin for those who hear of the change
-     * @return what is to be answered
-     * @throws MalformedUpdate when it is none
+     * @param message the bytes of the message
+     * @param document the local replica
+     * @param origin passed to observers and listeners if the message changes the document
+     * @return the response, if one is needed
+     * @throws MalformedUpdate if the message is invalid
      */
     public static Optional<byte[]> received(byte[] message, Document document, @Nullable Object origin) {
         ByteReader in = new ByteReader(message);

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a text at which it is edited: between two items, with the formats that are in force there. Formats are items in the text:
- * one begins at an item with its value, and ends at one with the value that was in force before.
+ * An edit position between two items of a text, with the formatting attributes that apply there. Formatting is stored
+ * as marker items: one sets an attribute, and a later one restores the previous value.
  */
 final class TextCursor {
     private final Transaction transaction;
@@ -17,18 +17,18 @@ final class TextCursor {
     private long index;
     private final Map<String, @Nullable Object> inForce = new LinkedHashMap<>();
 
-    /** At the beginning. */
+    /** Creates a cursor at the start of the text. */
     TextCursor(Transaction transaction, Node text) {
         this.transaction = transaction;
         this.text = text;
         right = text.first;
     }
 
-    /** At an index, or at the end where the text is shorter. */
+    /** Returns a cursor at an index, or at the end if the text is shorter. */
     static TextCursor at(Transaction transaction, Node text, long index) {
         TextCursor cursor = new TextCursor(transaction, text);
         if (!text.isFormatted() && text.length > 0) {
-            // Right before the unit itself: nobody has to pass what was deleted before it.
+            // Start directly before the unit, which avoids scanning the deleted items before it.
             Places.Place place = text.unit(Math.min(index, text.length - 1));
             cursor.left = place.item().left;
             cursor.right = place.item();
@@ -49,7 +49,7 @@ final class TextCursor {
         }
     }
 
-    /** Makes the item to the right no longer than that. */
+    /** Splits the item to the right if it is longer than {@code units}. */
     private void cutRight(long units) {
         if (right != null && units < right.length) {
             Store.cut(right, units, transaction);
@@ -59,7 +59,7 @@ final class TextCursor {
     private void forward() {
         Item item = right;
         if (item == null) {
-            throw new IllegalStateException("behind the end");
+            throw new IllegalStateException("the cursor is at the end of the text");
         }
         if (!item.isDeleted()) {
             if (item.content instanceof Content.Format format) {
@@ -87,7 +87,7 @@ final class TextCursor {
         return item;
     }
 
-    /** Inserts a text, a value or a type with exactly these formats; those in force that are not among them are ended before it. */
+    /** Inserts content with exactly these attributes. Other current attributes are ended before it. */
     void insert(Content content, Map<String, @Nullable Object> formats) {
         if (formats.isEmpty() && !text.isFormatted()) {
             passWhatIsSaid(formats);
@@ -114,7 +114,7 @@ final class TextCursor {
         forward();
     }
 
-    /** Goes on over what is deleted, and over format items that say what is wanted already. */
+    /** Skips deleted items, and markers that already set the wanted values. */
     private void passWhatIsSaid(Map<String, @Nullable Object> wanted) {
         while (right != null
                 && (right.isDeleted()
@@ -124,7 +124,7 @@ final class TextCursor {
         }
     }
 
-    /** Puts format items where something else is in force; returns what that is. */
+    /** Inserts markers for the attributes that differ, and returns their previous values. */
     private Map<String, @Nullable Object> begin(Map<String, @Nullable Object> wanted) {
         Map<String, @Nullable Object> before = new LinkedHashMap<>();
         wanted.forEach((key, value) -> {
@@ -138,7 +138,7 @@ final class TextCursor {
         return before;
     }
 
-    /** Puts back in force what was so before, unless it is said here already. */
+    /** Restores the previous attribute values, unless markers here already do so. */
     private void end(Map<String, @Nullable Object> before) {
         while (right != null) {
             if (right.isDeleted()) {
@@ -158,7 +158,7 @@ final class TextCursor {
         });
     }
 
-    /** Gives so many units these formats; behind the end they are new lines. */
+    /** Sets attributes on {@code units} units. Beyond the end of the text, it appends line breaks. */
     void format(long units, Map<String, @Nullable Object> formats) {
         passWhatIsSaid(formats);
         Map<String, @Nullable Object> before = begin(formats);
@@ -194,7 +194,7 @@ final class TextCursor {
         end(before);
     }
 
-    /** Deletes so many units, as far as there are any, and the format items that then say nothing any more. */
+    /** Deletes up to {@code units} units, and the markers that become redundant. */
     void delete(long units) {
         Map<String, @Nullable Object> formatsBefore = Formats.copy(inForce);
         Item first = right;
@@ -214,7 +214,10 @@ final class TextCursor {
         text.moved(at, rest - units);
     }
 
-    /** In a gap between units only the last item of each format counts, and only if it changes something. */
+    /**
+     * Removes redundant markers. Between two visible units, only the last marker of each attribute matters, and only if
+     * it changes the value.
+     */
     private void tidy(Item first, Map<String, @Nullable Object> formatsBefore) {
         Map<String, Content.Format> last = new HashMap<>(0);
         for (Item item = first; item != null && !item.isThere(); item = item.right) {

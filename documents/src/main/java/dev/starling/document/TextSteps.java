@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The steps by which a text becomes what a transaction has made of it, formats included. */
+/** Computes the delta of a text for one transaction, including changes of formatting. */
 final class TextSteps {
     private final Transaction transaction;
     private final Node text;
     private final List<Delta> steps = new ArrayList<>();
-    /** The formats in force before the transaction, and now. */
+    /** The current attributes as they were before the transaction. The next field has them as they are now. */
     private final Map<String, @Nullable Object> before = new LinkedHashMap<>();
 
     private final Map<String, @Nullable Object> now = new LinkedHashMap<>();
 
-    /** Inserted text with equal formats, which is no step yet. */
+    /** Inserted text with equal attributes that has not been added to the delta yet. */
     private final StringBuilder run = new StringBuilder();
 
     private Map<String, @Nullable Object> formatsOfRun = Map.of();
@@ -62,7 +62,7 @@ final class TextSteps {
         return steps;
     }
 
-    /** What has other formats now; null for those that ended. */
+    /** Returns the attributes that have changed, with null for those that were removed. */
     private Map<String, @Nullable Object> changed() {
         Map<String, @Nullable Object> changed = new LinkedHashMap<>();
         Set<String> keys = new HashSet<>(before.keySet());
@@ -91,7 +91,7 @@ final class TextSteps {
         steps.add(joined == null ? step : joined);
     }
 
-    /** Two steps of one kind as one; null where they are not. */
+    /** Merges two operations of the same kind, or returns null if they differ. */
     private static @Nullable Delta joined(Delta last, Delta next) {
         if (last instanceof Delta.Delete(long length) && next instanceof Delta.Delete(long more)) {
             return new Delta.Delete(length + more);

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that belong together: observers hear of them at once, and others get them as one update. */
+/** A group of changes. Observers receive them together, and other replicas receive them as one update. */
 final class Transaction {
-    /** A client has grown in a transaction that is not over; observers of that one may begin more. */
+    /**
+     * The clock that a client had before an unfinished transaction added structs to it. There can be several, because
+     * observers may start further transactions.
+     */
     static final class Growth {
         final Transaction by;
         final Replica client;
         final long before;
 
-        /** Of the same client in a later transaction. */
+        /** The record of the same client in a later transaction. */
         @Nullable
         Growth next;
 
@@ -27,7 +30,7 @@ final class Transaction {
         }
     }
 
-    /** Later ones have higher ones. */
+    /** The sequence number of this transaction. */
     final long number;
 
     private final Document document;
@@ -37,10 +40,10 @@ final class Transaction {
     private final Ranges deleted = new Ranges();
     private final List<Growth> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
-    /** By type the keys that have changed; null among them for its list. */
+    /** The changed keys of each type. A null key stands for the type's list. */
     private final Map<Node, Set<@Nullable String>> changed = new LinkedHashMap<>();
 
-    /** Whose list is among them already. */
+    /** The last type whose list was recorded in {@code changed}. */
     private @Nullable Node lastList;
 
     private final Set<SubDocument> added = new LinkedHashSet<>(0);
@@ -62,7 +65,7 @@ final class Transaction {
         return origin;
     }
 
-    /** Whether it is an edit of ours, and no update of others. */
+    /** Returns whether this is a local edit and not a remote update. */
     boolean isLocal() {
         return local;
     }
@@ -84,7 +87,7 @@ final class Transaction {
         deletedContent |= !(item.content instanceof Content.Deleted);
     }
 
-    /** False where all that it has deleted came without content, as in a document that is loaded. */
+    /** Returns false if all deleted items arrived without content, as when a document is loaded. */
     boolean hasDeletedContent() {
         return deletedContent;
     }
@@ -97,7 +100,7 @@ final class Transaction {
         return grown;
     }
 
-    /** Something was cut here, and may grow together again. */
+    /** Records a split, whose parts the cleanup may merge again. */
     void split(Item rest) {
         split.add(rest);
     }
@@ -106,7 +109,7 @@ final class Transaction {
         return split;
     }
 
-    /** Nobody is told of a type that has come, or gone, with this very transaction. */
+    /** Records a change, unless the type itself was added or deleted in this transaction. */
     void changed(Node type, @Nullable String key) {
         if (key == null && type == lastList) {
             return;
@@ -148,27 +151,27 @@ final class Transaction {
         return !grown.isEmpty() || !deleted.isEmpty();
     }
 
-    /** Whether an item has come with it, or later. */
+    /** Returns whether the struct was added in this transaction or later. */
     boolean adds(Struct struct) {
         return struct.clock >= struct.client.before(this);
     }
 
-    /** Whether an item has come with a transaction that an observer has begun since. */
+    /** Returns whether the struct was added by a later transaction, which an observer has started. */
     boolean comesLater(Struct struct) {
         return struct.clock >= struct.client.after(this);
     }
 
-    /** Whether it has deleted an item. */
+    /** Returns whether this transaction deleted the struct. */
     boolean deletes(Struct struct) {
         return deleted.contains(struct.client, struct.clock);
     }
 
-    /** Whether an item was there, and not deleted, when it began. */
+    /** Returns whether the item existed and was not deleted when this transaction began. */
     boolean wasThere(Item item) {
         return !adds(item) && (!item.isDeleted() || deletes(item) || document.deletesLater(item));
     }
 
-    /** The same when it ended. */
+    /** Returns whether the item existed and was not deleted when this transaction ended. */
     boolean isThere(Item item) {
         return !comesLater(item) && (!item.isDeleted() || document.deletesLater(item));
     }

@@ -13,19 +13,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back what was done here, step by step, and leaves alone what others did. What was deleted comes back as something new at its old
- * place; others see ordinary edits. Each undo and redo is a change of its own, also within a transaction.
+ * An undo manager, like {@code Y.UndoManager}. It reverts local edits step by step and keeps the edits of other
+ * clients. Deleted content is restored as a new insertion, so other replicas see ordinary edits. Each undo and redo is
+ * a transaction of its own, even within another transaction. This class is not thread-safe.
  */
 public final class UndoHistory {
     /**
-     * What counts as a step.
+     * Determines which edits are tracked and how they are grouped.
      *
-     * @param joinMs edits that come sooner than that after another one belong to its step
-     * @param overOthers whether an entry is brought back also where somebody else has set it since
-     * @param origins of transactions that are remembered; null among them for edits without any
+     * @param joinMs edits that follow each other within this many milliseconds form one step
+     * @param overOthers whether an undo restores a map entry even if another client has set it since
+     * @param origins the origins of the transactions to track; null stands for edits without an origin
      */
     public record Options(long joinMs, boolean overOthers, Set<@Nullable Object> origins) {
-        /** Edits without an origin; half a second. */
+        /** Tracks edits without an origin, and groups those within 500 ms. */
         public Options() {
             this(500, false, onlyNull());
         }
@@ -37,7 +38,7 @@ public final class UndoHistory {
         }
     }
 
-    /** What came, and what went. */
+    /** The clock ranges that one step inserted and deleted. */
     private record Step(Ranges inserted, Ranges deleted) {}
 
     private final Document document;
@@ -46,18 +47,23 @@ public final class UndoHistory {
     private final LongSupplier nowMs;
     private final Deque<Step> done = new ArrayDeque<>();
     private final Deque<Step> undone = new ArrayDeque<>();
-    /** The stack that gets what happens now; null while nobody takes anything back. */
+    /** The stack that records the undo or redo in progress, or null if there is none. */
     private @Nullable Deque<Step> turning;
-    /** The same by transaction: one that an observer has begun ends only after its undo has returned. */
+    /**
+     * The same stack by transaction, because a transaction that an observer starts ends only after its undo has
+     * returned.
+     */
     private final Map<Transaction, Deque<Step>> turns = new HashMap<>();
 
     private long lastMs = Long.MIN_VALUE;
 
     /**
-     * Remembers from now on.
+     * Starts tracking edits.
      *
-     * @param scope the types whose changes count, with all that is in them
-     * @param nowMs a clock
+     * @param document the document to track
+     * @param scope the types whose changes are tracked, including their nested types
+     * @param options the tracked origins and the grouping
+     * @param nowMs a clock in milliseconds
      */
     public UndoHistory(Document document, List<? extends SharedType> scope, Options options, LongSupplier nowMs) {
         this.document = document;
@@ -67,25 +73,27 @@ public final class UndoHistory {
         document.onEnd(this::ended);
     }
 
+    /** Returns whether there is a step to undo. */
     public boolean canUndo() {
         return !done.isEmpty();
     }
 
+    /** Returns whether there is a step to redo. */
     public boolean canRedo() {
         return !undone.isEmpty();
     }
 
-    /** Takes back the last step that still changes something; false when there is none. */
+    /** Reverts the last step that still has an effect. Returns false if there is none. */
     public boolean undo() {
         return turn(done, undone, true);
     }
 
-    /** Does again what was taken back last. */
+    /** Repeats the step that was last undone. Returns false if there is none. */
     public boolean redo() {
         return turn(undone, done, false);
     }
 
-    /** The next edit begins a step of its own. */
+    /** Makes the next edit start a new step. */
     public void separate() {
         lastMs = Long.MIN_VALUE;
     }
@@ -101,7 +109,7 @@ public final class UndoHistory {
 
     private void ended(Transaction transaction) {
         Deque<Step> turnedTo = turns.containsKey(transaction) ? turns.remove(transaction) : turning;
-        // An update of others may come without an origin, too.
+        // A remote update may also lack an origin.
         boolean remembered = (transaction.isLocal() || transaction.origin() != null)
                 && options.origins().contains(transaction.origin());
         boolean ours = this.equals(transaction.origin()) || remembered;
@@ -149,7 +157,7 @@ public final class UndoHistory {
         stack.clear();
     }
 
-    /** An item is kept, or not, with all that is around it. */
+    /** Protects an item and its enclosing items from garbage collection, or removes that protection. */
     private static void keep(Item from, boolean kept) {
         for (Item item = from;
                 item != null && item.keep != kept;
@@ -202,7 +210,7 @@ public final class UndoHistory {
         for (Item item : toBring) {
             changed |= bringBack(item, toBring, step.inserted, transaction) != null;
         }
-        // What is within something goes before it.
+        // Nested items are deleted before their parents.
         for (Item item : toDelete.reversed()) {
             item.delete(transaction);
             changed = true;
@@ -210,7 +218,7 @@ public final class UndoHistory {
         return changed;
     }
 
-    /** Inserts a copy of something deleted; null where that cannot be done. */
+    /** Inserts a copy of a deleted item. Returns null if the item cannot be restored. */
     private @Nullable Item bringBack(Item gone, Set<Item> others, Ranges toDelete, Transaction transaction) {
         if (gone.isRedone()) {
             return at(gone.redone(), transaction);
@@ -235,7 +243,7 @@ public final class UndoHistory {
                 left = latest(left.right, transaction);
             }
             if (left.right != null) {
-                // Somebody else has set it since.
+                // Another client has set the key since.
                 return null;
             }
         } else {
@@ -262,7 +270,7 @@ public final class UndoHistory {
         if (document.store().beginningAt(id.client(), id.clock(), transaction) instanceof Item item) {
             return item;
         }
-        throw new IllegalStateException("something that was brought back is kept");
+        throw new IllegalStateException("a restored item was garbage-collected");
     }
 
     private Item latest(Item from, Transaction transaction) {
@@ -273,7 +281,7 @@ public final class UndoHistory {
         return item;
     }
 
-    /** The first on one side that is in the type where the copy comes, or has a copy there. */
+    /** Returns the nearest item on one side that is in the target type, or that has a restored copy there. */
     private @Nullable Item neighbour(
             @Nullable Item from, boolean right, @Nullable Item holder, Transaction transaction) {
         for (Item item = from; item != null; item = right ? item.right : item.left) {

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Joins what several updates have of each client: every clock once, with holes where nobody has anything. */
+/** Merges the structs of several updates, so that each clock occurs once and skip structs fill the gaps. */
 final class Union {
     private Union() {}
 
@@ -28,7 +28,7 @@ final class Union {
         return joined;
     }
 
-    /** A struct, and which update it is from. */
+    /** A struct and the index of the update that it came from. */
     private record Part(Struct struct, int source) {}
 
     private static List<Struct> join(Replica client, List<Part> parts) {
@@ -47,7 +47,7 @@ final class Union {
                 } else if (struct.clock < end) {
                     struct = struct.without(end - struct.clock);
                 }
-                // Within one update they were left apart on purpose.
+                // Structs that one update keeps separate stay separate.
                 if (part.source != source
                         && joined.getLast() instanceof Collected last
                         && struct instanceof Collected) {
@@ -61,7 +61,7 @@ final class Union {
         return joined;
     }
 
-    /** Everything after what is known of each client. */
+    /** Returns the structs from each client's known clock onwards. */
     static Map<Replica, List<Struct>> after(Map<Replica, List<Struct>> all, Map<Long, Long> known) {
         Map<Replica, List<Struct>> rest = new HashMap<>();
         all.forEach((client, structs) -> {
@@ -79,7 +79,7 @@ final class Union {
         return rest;
     }
 
-    /** A document's structs with those that wait. */
+    /** Returns a document's structs merged with its pending structs, from the known clocks onwards. */
     static Map<Replica, List<Struct>> withPending(
             Store store, Map<Replica, List<Struct>> pending, Map<Long, Long> known) {
         Map<Replica, List<Struct>> present = new HashMap<>();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Works on updates without a document, as whoever only stores and forwards them needs it. */
+/**
+ * Operations on encoded updates that need no document, for servers that only store and forward them. The methods are
+ * thread-safe, and throw {@link dev.starling.document.wire.MalformedUpdate} for an invalid update.
+ */
 public final class Updates {
     private Updates() {}
 
@@ -37,12 +40,12 @@ public final class Updates {
         }
     }
 
-    /** One update, in format 1, that has what these have. */
+    /** Merges updates in format 1 into one update. */
     public static byte[] merge(List<byte[]> updates) {
         return updates.size() == 1 ? updates.getFirst() : merge(updates, StructReader::format1, StructWriter.format1());
     }
 
-    /** The same in format 2. */
+    /** Merges updates in format 2 into one update. */
     public static byte[] merge2(List<byte[]> updates) {
         return updates.size() == 1 ? updates.getFirst() : merge(updates, StructReader::format2, StructWriter.format2());
     }
@@ -59,14 +62,17 @@ public final class Updates {
         return new Parts(Union.of(all), deleted).write(out);
     }
 
-    /** What somebody with this state vector lacks of an update in format 1. */
+    /** Returns the part of an update in format 1 that a replica with this state vector lacks. */
     public static byte[] difference(byte[] update, byte[] stateVector) {
         Parts parts = Parts.read(StructReader.format1(update), new Store(0));
         Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
         return new Parts(Union.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
     }
 
-    /** How many bytes of an update in format 1 write something that a document lacks; deletions are none of them. */
+    /**
+     * Returns the encoded size in bytes of the structs in an update, in format 1, that the document lacks. Deletions do
+     * not count.
+     */
     public static int newBytes(byte[] update, Document document) {
         StructReader in = StructReader.format1(update);
         in.in().allow(document.weightMax());
@@ -75,13 +81,16 @@ public final class Updates {
         return news.isEmpty() ? 0 : new Parts(news, new Ranges()).write(StructWriter.format1()).length;
     }
 
-    /** What an update in format 1 writes, without what it deletes. */
+    /** Returns an update in format 1 without its delete set. */
     public static byte[] withoutDeletions(byte[] update) {
         return new Parts(Structs.read(StructReader.format1(update), new Store(0)), new Ranges())
                 .write(StructWriter.format1());
     }
 
-    /** Whether others have together all that an update writes and deletes; in format 1. */
+    /**
+     * Returns whether the other updates together contain all insertions and deletions of an update. All are in format
+     * 1.
+     */
     public static boolean isWithin(byte[] update, List<byte[]> others) {
         Store store = new Store(0);
         Ranges written = new Ranges();
@@ -95,15 +104,17 @@ public final class Updates {
         return written.containsAll(parts.written()) && deleted.containsAll(parts.deleted);
     }
 
+    /** Converts an update from format 1 to format 2. */
     public static byte[] toFormat2(byte[] update) {
         return Parts.read(StructReader.format1(update), new Store(0)).write(StructWriter.format2());
     }
 
+    /** Converts an update from format 2 to format 1. */
     public static byte[] toFormat1(byte[] update) {
         return Parts.read(StructReader.format2(update), new Store(0)).write(StructWriter.format1());
     }
 
-    /** The state vector of a document that has nothing but this update, in format 1. */
+    /** Returns the state vector of a document that has applied only this update, which is in format 1. */
     public static byte[] stateVector(byte[] update) {
         Map<Replica, Long> known = new HashMap<>();
         Structs.read(StructReader.format1(update), new Store(0)).forEach((client, structs) -> {

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An element of XML with its attributes and what is in it. */
+/** A shared XML element with attributes and children ({@code Y.XmlElement} in Yjs). It is not thread-safe. */
 public final class XmlElement extends XmlFragment {
-    /** What Yjs calls an element that is a root. */
+    /** The name that Yjs gives an element that is a root. */
     private static final String ROOT = "UNDEFINED";
 
     private final Map<String, @Nullable Object> earlyAttributes = new LinkedHashMap<>(0);
 
-    /** To be put into a document. */
+    /** Creates an element that can be inserted into a document. */
     public XmlElement(String name) {
         this(new Node(Node.Kind.ELEMENT, LocalValues.string(name)));
         node.early(() -> {
@@ -26,14 +26,17 @@ public final class XmlElement extends XmlFragment {
         super(node);
     }
 
+    /** Returns the tag name, which is {@code UNDEFINED} for a root. */
     public String name() {
         return node.document() != null && node.holder() == null ? ROOT : node.name;
     }
 
+    /** Returns a copy of the attributes. */
     public Map<String, @Nullable Object> attributes() {
         return ListEdit.entries(node);
     }
 
+    /** Sets an attribute, with a value as in {@link SharedMap#set}. */
     public void attribute(String key, @Nullable Object value) {
         if (node.document() == null) {
             earlyAttributes.put(key, LocalValues.entry(value));
@@ -42,6 +45,11 @@ public final class XmlElement extends XmlFragment {
         }
     }
 
+    /**
+     * Removes an attribute.
+     *
+     * @throws IllegalStateException if the element is not part of a document
+     */
     public void removeAttribute(String key) {
         edit(transaction -> ListEdit.remove(transaction, node, key));
     }

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Elements and texts of XML, in their order. */
+/** A shared sequence of XML elements and texts ({@code Y.XmlFragment} in Yjs). It is not thread-safe. */
 public sealed class XmlFragment extends SharedType permits XmlElement {
     final List<SharedType> early = new ArrayList<>(0);
 
-    /** To be put into a document. */
+    /** Creates a fragment that can be inserted into a document. */
     public XmlFragment() {
         this(new Node(Node.Kind.FRAGMENT, ""));
         node.early(this::begin);
@@ -20,25 +20,31 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
         super(node);
     }
 
-    /** Does what was asked for before there was a document. */
+    /** Inserts the children that were added before this fragment was part of a document. */
     void begin() {
         if (!early.isEmpty()) {
             insert(0, early);
         }
     }
 
+    /** Returns the number of children. */
     public int size() {
         return (int) node.length;
     }
 
-    /** Inserts elements and texts. */
+    /**
+     * Inserts elements and XML texts at an index.
+     *
+     * @throws IllegalArgumentException if a child is another kind of type, or is already part of a document
+     * @throws IndexOutOfBoundsException if the index is negative or greater than the size
+     */
     public void insert(int index, List<? extends SharedType> children) {
         for (SharedType child : children) {
             if (!(child instanceof XmlFragment
                     || child instanceof XmlHook
                     || (child instanceof SharedText text && text.isXml()))) {
                 throw new IllegalArgumentException(
-                        "XML has elements and XML texts in it, not " + child.node.kind().words);
+                        "an XML fragment can contain only elements and XML texts, not " + child.node.kind().words);
             }
         }
         if (node.document() == null) {
@@ -48,10 +54,16 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
         }
     }
 
+    /**
+     * Deletes {@code count} children from an index onwards.
+     *
+     * @throws IndexOutOfBoundsException if there are fewer
+     */
     public void delete(int index, int count) {
         edit(transaction -> ListEdit.delete(transaction, node, index, count));
     }
 
+    /** Returns a copy of the list of children. */
     public List<SharedType> children() {
         List<SharedType> all = new ArrayList<>();
         for (Object child : ListEdit.values(node)) {
@@ -62,7 +74,7 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
         return all;
     }
 
-    /** The markup of all that is in it. */
+    /** Returns the markup of all children. Text and attribute values are not escaped. */
     @Override
     public String toPlain() {
         StringBuilder all = new StringBuilder();
@@ -75,7 +87,7 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
         return toPlain();
     }
 
-    /** A text with its formats as tags, those of each run in the order of their names. */
+    /** Returns a text with its attributes as tags, sorted by name within each run. */
     static String markup(SharedText text) {
         StringBuilder all = new StringBuilder();
         for (Delta run : text.content()) {

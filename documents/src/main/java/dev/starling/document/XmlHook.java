@@ -3,12 +3,16 @@ package dev.starling.document;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Something that an editor draws itself, by its name, with values by key; from documents of others. */
+/**
+ * A named map that an editor renders itself ({@code Y.XmlHook} in Yjs). It occurs only in documents from other
+ * programs, and is read-only here. It is not thread-safe.
+ */
 public final class XmlHook extends SharedType {
     XmlHook(Node node) {
         super(node);
     }
 
+    /** Returns the name of the hook. */
     public String name() {
         return node.name;
     }

@@ -2,17 +2,20 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 
-/** The way to a browser, or to any client of {@code y-websocket}. Whoever has the connection implements it; nothing here may wait. */
+/**
+ * The WebSocket connection to a browser or another {@code y-websocket} client. The web server implements it. Its
+ * methods are called from any thread and must not block.
+ */
 public interface Browser {
     /** Sends a binary message. */
     void send(Bytes message);
 
-    /** Sends a text. */
+    /** Sends a text message. */
     void send(String text);
 
-    /** Ends the connection with a code of WebSocket's. */
+    /** Closes the connection with a WebSocket close code and a reason. */
     void dismiss(int code, String why);
 
-    /** Something that it has said was not taken, and the connection stays; for whoever runs the door. */
+    /** Reports to the server's operator that a message from this client was rejected. The connection stays open. */
     default void refused(String why) {}
 }

@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of a peer as rooms that browsers enter: programs with Yjs, by {@code y-websocket} or {@code y-webrtc}. Browsers at different
- * peers are in the same room. Who has the connections, such as {@code dev.starling.net.web.WebDoor}, hands in what comes. Safe to use from any
- * thread.
+ * Serves a peer's documents to Yjs clients as rooms, by {@code y-websocket} and the signalling of {@code y-webrtc}.
+ * Browsers that are connected to different peers share the same room. A web server, such as
+ * {@code dev.starling.net.web.WebDoor}, owns the connections and passes their messages in. This class is thread-safe.
  */
 public final class BrowserRooms implements AutoCloseable {
-    /** The longest password that a browser may give. */
+    /** The maximum length of a password, in characters. */
     public static final int PASSWORD_CHARS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 256;
@@ -39,15 +39,15 @@ public final class BrowserRooms implements AutoCloseable {
 
     private record Key(String room, String password) {}
 
-    /** A room, and since when nobody is in it. */
+    /** An open room, with its number of browsers and the time at which the last one left. */
     private static final class Held {
         final OpenDocument document;
         boolean kept;
         int browsers;
         long idleFromNs;
-        /** What browsers have added to its weight; under the document's lock. */
+        /** The memory in bytes that browsers have added to the document. Guarded by the document's lock. */
         long written;
-        /** The sum in which that counts. */
+        /** The total to which this room's memory is added. */
         final AtomicLong account;
 
         Held(OpenDocument document, AtomicLong account) {
@@ -63,16 +63,19 @@ public final class BrowserRooms implements AutoCloseable {
     private final Inbox<Long> looks;
     private final LinkLoop.Timer timer;
 
-    /** Guards what follows; keys are made one at a time, since each takes a moment of the processor's. */
+    /** Guards the following fields. It also makes rooms open one at a time, because key derivation is expensive. */
     private final Object lock = new Object();
 
     private final Map<Key, Held> rooms = new LinkedHashMap<>();
     private final List<String> listening = new ArrayList<>();
     private @Nullable List<String> doors;
     private long nowNs;
-    /** The sum of what is written in the rooms that browsers have opened. */
+    /** The memory that browsers have added to the rooms that they opened. */
     private final AtomicLong written = new AtomicLong();
-    /** The same for those that {@link #keep} has opened, so that strangers' rooms do not fill them. */
+    /**
+     * The same for rooms that {@link #keep} opened. It is separate, so that rooms of untrusted clients cannot use up
+     * their quota.
+     */
     private final AtomicLong writtenInKept = new AtomicLong();
 
     private volatile boolean closed;
@@ -91,11 +94,12 @@ public final class BrowserRooms implements AutoCloseable {
         host.home().execute(this::next);
     }
 
-    /** With the defaults: whoever can reach the door opens any room. */
+    /** Creates the rooms with default options, which let every client open any room. */
     public static BrowserRooms on(Peer peer) {
         return on(peer, options -> {});
     }
 
+    /** Creates the rooms with the options that {@code options} sets. */
     public static BrowserRooms on(Peer peer, Consumer<? super BrowserRoomsOptions> options) {
         BrowserRoomsOptions set = new BrowserRoomsOptions();
         options.accept(set);
@@ -103,9 +107,13 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /**
-     * A client of {@code y-websocket} has connected. Where it is not let in it is dismissed.
+     * Adds a {@code y-websocket} client to a room. A client that is refused is disconnected. This call blocks while the
+     * room's document is opened.
      *
-     * @param password as it has given it, or empty
+     * @param room the name of the room
+     * @param password the password that the client sent, or an empty string
+     * @param browser the client's connection
+     * @return the object to which the server passes the client's messages
      */
     public Visit enter(String room, String password, Browser browser) {
         Held held = null;
@@ -120,7 +128,7 @@ public final class BrowserRooms implements AutoCloseable {
         return held == null ? Nobody.HERE : new Guest(held, held.document.presence(options.limits()), browser);
     }
 
-    /** Why no browser comes in with these; empty where one may. */
+    /** Returns why a room name or password is invalid, or an empty string. */
     private static String fault(String room, String password) {
         if (room.isEmpty() || room.length() > NAME_CHARS_MAX) {
             return "a room's name has 1 to " + NAME_CHARS_MAX + " characters";
@@ -130,7 +138,10 @@ public final class BrowserRooms implements AutoCloseable {
                 : "";
     }
 
-    /** A client of {@code y-webrtc} wants to find others; nothing where its password, which may be empty, does not let it in. */
+    /**
+     * Adds a {@code y-webrtc} client to the signalling server. The result is empty if the password, which may be empty,
+     * is not accepted.
+     */
     public Optional<Visit> signal(String password, Browser browser) {
         if (!options.maySignal(password)) {
             host.count("rooms-" + RoomRefusal.FORBIDDEN.code());
@@ -140,8 +151,8 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /**
-     * Where browsers reach this peer, as {@code https://HOST}, in place of where its doors listen; those in a room are told, so that they find
-     * the next when one is gone.
+     * Sets this peer's public URLs, such as {@code https://HOST}, in place of the servers' listening addresses.
+     * Browsers learn them, so that they can fail over between peers.
      */
     public void doors(List<String> own) {
         synchronized (lock) {
@@ -150,7 +161,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** A door says that it listens at these, as {@code http://HOST:PORT}, or does so no more. */
+    /** Adds or removes the URLs, such as {@code http://HOST:PORT}, on which a web server listens. */
     public void listening(List<String> at, boolean listens) {
         synchronized (lock) {
             listening.removeAll(at);
@@ -168,8 +179,8 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /**
-     * A room may be open here alone; the peers of a kept one would open it, too. A browser brings them its password and its document, so only
-     * those count who know that password.
+     * Gives a room the URLs of peers that share a kept room, because those peers would open this room too. A browser
+     * sends them its password and document, so only rooms with the same password count.
      */
     private void tellSpareDoors(Key key, Held room) {
         List<String> spare = rooms.entrySet().stream()
@@ -183,7 +194,10 @@ public final class BrowserRooms implements AutoCloseable {
         room.document.presence(options.limits()).give(new RoomInput.SpareDoors(spare));
     }
 
-    /** Whether this is where browsers reach another peer of an open room, or have reached it: its pages may come to us. */
+    /**
+     * Returns whether an origin is or was the URL of another peer in an open room. Pages from there may connect to this
+     * peer.
+     */
     public boolean isDoor(String origin) {
         List<OpenDocument> open;
         synchronized (lock) {
@@ -194,9 +208,11 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /**
-     * Opens a room before the first browser comes, and keeps it open. Browsers of other rooms with this password learn its doors, too.
+     * Opens a room before any browser connects, and keeps it open. Browsers in other rooms with the same password also
+     * learn the URLs of its peers. This call blocks while the document is opened.
      *
-     * @throws IllegalArgumentException for a name or a password with which no browser comes in
+     * @return the room's document, or empty if the room is refused or this object is closed
+     * @throws IllegalArgumentException if the name or the password has an invalid length
      */
     public Optional<OpenDocument> keep(String room, String password) {
         String fault = fault(room, password);
@@ -209,7 +225,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** Browsers that are in a room here. */
+    /** Returns the number of browsers in this peer's rooms. */
     public int browsers() {
         synchronized (lock) {
             return rooms.values().stream().mapToInt(held -> held.browsers).sum();
@@ -223,33 +239,33 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** Under the lock: the room, with one more in it. */
+    /** Opens or finds a room and adds one user to it. The caller holds the lock. */
     private @Nullable Held hold(Key key, @Nullable Browser browser) {
         Held present = rooms.get(key);
         if (present == null) {
             if (rooms.size() >= options.roomsMax() && !makeWay()) {
-                refuse(browser, TRY_LATER, "this peer has as many rooms open as it may", RoomRefusal.TOO_MANY);
+                refuse(browser, TRY_LATER, "this peer has reached its limit of open rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
             OpenDocument document;
             try {
                 document = open(key, browser != null).orElse(null);
             } catch (PeerException over) {
-                refuse(browser, TRY_LATER, "this peer opens no room now: " + over.getMessage(), RoomRefusal.FORBIDDEN);
+                refuse(
+                        browser,
+                        TRY_LATER,
+                        "this peer cannot open the room now: " + over.getMessage(),
+                        RoomRefusal.FORBIDDEN);
                 return null;
             }
             if (document == null) {
-                refuse(browser, FORBIDDEN, "another room or another password is needed", RoomRefusal.FORBIDDEN);
+                refuse(browser, FORBIDDEN, "the room name or the password is wrong", RoomRefusal.FORBIDDEN);
                 return null;
             }
             present = new Held(document, browser == null ? writtenInKept : written);
             if (browser != null && !hasMemory(present)) {
                 leave(present);
-                refuse(
-                        browser,
-                        TRY_LATER,
-                        "the rooms of this peer take all the memory that they may",
-                        RoomRefusal.TOO_MANY);
+                refuse(browser, TRY_LATER, "this peer has reached its memory limit for rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
             rooms.put(key, present);
@@ -267,7 +283,7 @@ public final class BrowserRooms implements AutoCloseable {
                 : opening.apply(key.room, key.password);
     }
 
-    /** What a store had of a room counts as if it was written now. */
+    /** Charges a room's stored content to the memory quota, and evicts idle rooms if necessary. */
     private boolean hasMemory(Held room) {
         room.written = room.document.loadedForBrowsers();
         written.addAndGet(room.written);
@@ -296,7 +312,10 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** On the home loop, which waits for nobody: a room that is being opened may need it. */
+    /**
+     * Schedules the next idle check. The check runs elsewhere, because the event loop must not wait for a room that is
+     * being opened.
+     */
     private void next() {
         long now = host.home().nowNs();
         looks.put(now);
@@ -321,7 +340,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** Sends everybody away; the documents stay with others. */
+    /** Disconnects all browsers and closes the rooms. Other peers keep their copies of the documents. */
     @Override
     public void close() {
         List<Held> left;
@@ -339,7 +358,7 @@ public final class BrowserRooms implements AutoCloseable {
         host.home().execute(() -> timer.at(Env.NEVER));
     }
 
-    /** A browser in a room. */
+    /** The session of a browser in a room. */
     private final class Guest implements Visit {
         private final Held room;
         private final Presence presence;
@@ -376,10 +395,14 @@ public final class BrowserRooms implements AutoCloseable {
             });
         }
 
-        /** The protocol has binary messages alone. */
+        /** Refuses a text message, because the room protocol is binary. */
         @Override
         public void said(String text) {
-            refuse(browser, 1003, "texts are for signalling, whose address has no room", RoomRefusal.MALFORMED);
+            refuse(
+                    browser,
+                    1003,
+                    "a room accepts only binary messages; for signalling, use the URL without a room",
+                    RoomRefusal.MALFORMED);
         }
 
         @Override
@@ -401,7 +424,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** One who was not let in. */
+    /** The session of a refused client, which ignores everything. */
     private enum Nobody implements Visit {
         HERE;
 

@@ -7,7 +7,10 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Which rooms browsers find, who comes in, and how much of everything there may be. */
+/**
+ * The access rules and limits of {@link BrowserRooms}. An instance is used only within the callback that receives it,
+ * and is not thread-safe.
+ */
 public final class BrowserRoomsOptions {
     private static final int ROOMS_MAX = 200;
     private static final long WEIGHT_MAX = 512L << 20;
@@ -25,9 +28,11 @@ public final class BrowserRoomsOptions {
     BrowserRoomsOptions() {}
 
     /**
-     * Which document a room is, by its name and the password that the browser has given, which may be empty; nothing for those who are not
-     * to come in. It is closed when the room is. Unless set, a room is the document of its name whose secret is the password, or again the
-     * name where there is none: with another password one is in another room.
+     * Sets the function that maps a room name and a password, which may be empty, to a document. An empty result
+     * refuses the client. The document is closed together with the room.
+     *
+     * <p>By default, a room is the document of that name, and its secret is the password, or the name if there is no
+     * password. A client with a different password therefore enters a different room.
      */
     public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
         opening = value;
@@ -35,8 +40,8 @@ public final class BrowserRoomsOptions {
     }
 
     /**
-     * Who may use the signalling of {@code y-webrtc}, by the password in its address, which may be empty. Unless set everybody, or nobody where
-     * {@link #opening(BiFunction)} says who comes in.
+     * Sets the passwords, possibly empty, that may use the {@code y-webrtc} signalling. By default all clients may,
+     * unless {@link #opening(BiFunction)} is set, in which case none may.
      */
     public BrowserRoomsOptions signalling(Predicate<String> value) {
         signalling = value;
@@ -47,43 +52,51 @@ public final class BrowserRoomsOptions {
         return signalling == null ? opening == null : signalling.test(password);
     }
 
-    /** The limits of each room. */
+    /** Sets the limits of each room. */
     public BrowserRoomsOptions limits(RoomConfig value) {
         limits = value;
         return this;
     }
 
-    /** How many rooms are open at once, 200 unless set; one that nobody is in makes way for a new one. */
+    /**
+     * Sets the maximum number of open rooms. The default is 200. A room without browsers is closed to make space for a
+     * new one.
+     *
+     * @throws IllegalArgumentException if the value is less than 1
+     */
     public BrowserRoomsOptions roomsMax(int value) {
         if (value < 1) {
-            throw new IllegalArgumentException("there is one room at least, not " + value);
+            throw new IllegalArgumentException("the number of rooms must be at least 1, not " + value);
         }
         roomsMax = value;
         return this;
     }
 
     /**
-     * How long a room stays open that no browser is in, a day unless set. What nobody else has is gone then, unless the peer has a store.
+     * Sets how long a room without browsers stays open. The default is one day. Afterwards, content that no other peer
+     * has is lost, unless this peer has a store.
      */
     public BrowserRoomsOptions idle(Duration value) {
         idle = value;
         return this;
     }
 
-    /** How much memory that takes which browsers write into all rooms together, in bytes; 512 MiB unless set. */
+    /** Sets the memory in bytes that browsers may add to all rooms together. The default is 512 MiB. */
     public BrowserRoomsOptions weightMax(long value) {
         weightMax = value;
         return this;
     }
 
     /**
-     * How much of a store those rooms take together that only browsers have opened, in bytes; 512 MiB unless set, and 128 KiB at least for
-     * each. Where that is used up, rooms that nobody has opened for 30 days are removed; without such, no more is kept. Both is said ({@link
-     * Documents#onProblem}).
+     * Sets the storage in bytes for all rooms that only browsers have opened. The default is 512 MiB, and each room
+     * counts at least 128 KiB. When the quota is used up, rooms that were not opened for 30 days are removed. If there
+     * are none, further changes are not stored. Both events are reported to {@link Documents#onProblem}.
+     *
+     * @throws IllegalArgumentException if the value is negative
      */
     public BrowserRoomsOptions keptBytesMax(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException("rooms take 0 bytes of a store or more, not " + value);
+            throw new IllegalArgumentException("the storage quota must be at least 0 bytes, not " + value);
         }
         keptBytesMax = value;
         return this;

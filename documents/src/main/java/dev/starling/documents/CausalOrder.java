@@ -12,13 +12,13 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /**
- * Hands out messages after those that their authors had read, however they arrive. Each names the latest ones that its author knew; what
- * names one that does not come is held for a while only, so that nobody silences a conversation.
+ * A causal delivery buffer. Each message lists the latest messages that its author knew, and is delivered after them.
+ * It waits only for a limited time, so that a reference to a missing message cannot block a conversation.
  *
- * @param <T> a message
+ * @param <T> the type of a message
  */
 final class CausalOrder<T> {
-    /** So many messages that nobody has answered yet are named by the next one. */
+    /** The maximum number of predecessors that a message lists. */
     private static final int LATEST_MAX = 32;
 
     private static final int HELD_MAX = 10_000;
@@ -30,27 +30,34 @@ final class CausalOrder<T> {
     private final SequencedSet<String> given = new LinkedHashSet<>();
     private final SequencedSet<String> latest = new LinkedHashSet<>();
     private final SequencedMap<String, Held<T>> held = new LinkedHashMap<>();
-    /** By the message that they need first. */
+    /** The held messages, by the first predecessor that they lack. */
     private final Map<String, List<Held<T>>> needing = new HashMap<>();
 
     private long early;
 
-    /** @param patienceNs how long a message waits for those before it */
+    /**
+     * Creates a buffer.
+     *
+     * @param patienceNs how long a message waits for its predecessors
+     */
     CausalOrder(long patienceNs) {
         this.patienceNs = patienceNs;
     }
 
-    /** What a message names that is written now. */
+    /** Returns the predecessors that a new message should list. */
     List<String> latest() {
         return List.copyOf(latest);
     }
 
-    /** How many were handed out though something before them had not come. */
+    /** Returns the number of messages that were delivered before one of their predecessors. */
     long early() {
         return early;
     }
 
-    /** A message has come; returns those that may be read now. One whose id is known is nobody's predecessor a second time, and is not held. */
+    /**
+     * Adds a message, and returns the messages that can be delivered now. A message with a known id is delivered at
+     * once and is not recorded again.
+     */
     List<T> arrived(String id, List<String> after, T message, long nowNs) {
         List<T> out = new ArrayList<>();
         if (given.contains(id) || held.containsKey(id)) {
@@ -68,7 +75,7 @@ final class CausalOrder<T> {
         return out;
     }
 
-    /** Time has passed; returns those that wait no longer. */
+    /** Returns the messages whose wait has timed out. */
     List<T> due(long nowNs) {
         List<T> out = new ArrayList<>();
         while (!held.isEmpty() && held.firstEntry().getValue().untilNs <= nowNs) {
@@ -87,10 +94,10 @@ final class CausalOrder<T> {
         return false;
     }
 
-    /** The one that has waited longest goes, or what it waits for where that is here. */
+    /** Delivers the message that has waited longest, or its earliest held predecessor. */
     private void giveUp(List<T> out) {
         Held<T> one = held.firstEntry().getValue();
-        // Messages that name each other have no first one.
+        // The steps are limited, because messages can refer to each other in a cycle.
         for (int steps = 0; steps < LATEST_MAX; steps++) {
             Held<T> before = one.after.stream()
                     .filter(held::containsKey)

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Random numbers from a world's own source, for threads that are not on its loop: nonces that nobody repeats, seeded in a simulation. */
+/**
+ * A thread-safe random generator that is seeded from the world's source, for use outside the event loop. It supplies
+ * nonces, and is deterministic in a simulation.
+ */
 final class Chance implements RandomGenerator {
     private static final Duration MOST = Duration.ofSeconds(10);
     private static final int WORDS = 4;
@@ -26,7 +29,7 @@ final class Chance implements RandomGenerator {
         return new Chance(drawn.await(MOST).orElseThrow());
     }
 
-    /** Each number is a hash of the seed and of how many came before. */
+    /** Returns a hash of the seed and a counter. */
     @Override
     public synchronized long nextLong() {
         ByteBuffer in = ByteBuffer.allocate((WORDS + 1) * Long.BYTES);

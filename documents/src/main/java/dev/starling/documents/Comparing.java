@@ -19,18 +19,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Two neighbours give each other what the other lacks of a document. We ask one after another, so that nothing comes twice. Safe to use from any
- * thread.
+ * Synchronizes a document with neighbours: both sides exchange state vectors and send what the other lacks. Neighbours
+ * are queried one after another, so that no update is downloaded twice. This class is thread-safe.
  */
 final class Comparing {
-    /** Who has not begun to answer by then may be dead, and keeps the next one waiting no longer. */
+    /** A neighbour that has not begun to respond within this time may be dead, so the next one is queried. */
     private static final Duration TURN = Duration.ofSeconds(2);
 
-    /** The longest document that is sent at once. */
+    /** The maximum size of a difference in one frame. */
     private static final int FRAME_BYTES_MAX = 64 << 20;
-    /** Read before anybody has shown that he knows the secret; enough for 100,000 clients. */
+    /**
+     * The limit for a state vector, which is read before the peer has proved that it knows the secret. It suffices for
+     * 100,000 clients.
+     */
     private static final int VECTOR_BYTES_MAX = 1 << 20;
-    /** The last word of a comparison whose difference was not taken. */
+    /** The final byte of an exchange whose difference was not applied. */
     private static final byte REFUSED = 1;
 
     private final OpenDocument document;
@@ -54,7 +57,7 @@ final class Comparing {
         turns = host.inbox("comparing " + room.name(), Runnable::run, task -> 0, ended -> {});
     }
 
-    /** With those of them who are new, have invited us, or did not answer the last time. */
+    /** Schedules an exchange with each neighbour that is new, has sent an invitation, or did not respond last time. */
     void look(List<PeerId> neighbours) {
         compared.retainAll(neighbours);
         for (PeerId neighbour : neighbours) {
@@ -69,7 +72,7 @@ final class Comparing {
             turns.put(() -> {
                 waiting.remove(neighbour);
                 if (asking.contains(neighbour)) {
-                    // He is slow, and is asked again when he has answered.
+                    // An exchange with this neighbour is still running. The next check repeats it.
                     compared.remove(neighbour);
                 } else {
                     turn(neighbour, same -> {});
@@ -78,7 +81,7 @@ final class Comparing {
         }
     }
 
-    /** Whether one of them and we have the same afterwards. */
+    /** Synchronizes with the topic's peers until one exchange succeeds. The result is false if none does. */
     Pending<Boolean> withAnyOf(Topic topic) {
         Pending<Boolean> done = host.pending();
         turns.put(() -> {
@@ -121,11 +124,11 @@ final class Comparing {
                 busy = over.await(OpenDocument.PATIENCE).isEmpty();
             }
         } catch (PeerException ended) {
-            // The peer is closed, and no turn follows.
+            // The peer is closed, so no further exchange follows.
         }
     }
 
-    /** We ask: each learns what the other has, and gives what he lacks. */
+    /** Runs an exchange as the initiator, and returns whether both sides applied the differences. */
     private boolean compare(PeerId neighbour, Runnable answering) {
         try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
             stream.timeout(OpenDocument.PATIENCE);
@@ -138,7 +141,7 @@ final class Comparing {
             write(stream, document.locked(mine -> mine.difference(theirs)));
             stream.closeWrite();
             boolean taken = document.took(lacking);
-            // An end without a word tells that the other side has taken it in.
+            // The end of the stream without a further byte confirms that the responder has applied the difference.
             return stream.read().length == 0 && taken;
         } catch (PeerException | MalformedUpdate notNow) {
             host.count("documents-not-compared");
@@ -147,7 +150,9 @@ final class Comparing {
         }
     }
 
-    /** He is to ask us in his own time: others may have the same news for him. */
+    /**
+     * Invites a neighbour to start an exchange. It chooses the time, because other peers may offer it the same updates.
+     */
     private void invite(PeerId neighbour) {
         try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
             stream.timeout(OpenDocument.PATIENCE);
@@ -158,7 +163,7 @@ final class Comparing {
         }
     }
 
-    /** Somebody asks, or invites us to. */
+    /** Handles an incoming exchange or invitation. */
     void answer(Stream stream) {
         byte[] theirs = read(stream, VECTOR_BYTES_MAX);
         if (theirs.length == 0) {
@@ -168,7 +173,7 @@ final class Comparing {
         write(stream, document.locked(mine -> mine.difference(theirs)));
         write(stream, document.locked(Document::stateVector));
         if (!document.took(read(stream, FRAME_BYTES_MAX))) {
-            // No reset: then he would send it all again at once.
+            // A reset would make the initiator send everything again at once.
             stream.write(new byte[] {REFUSED});
         }
         stream.close();
@@ -203,7 +208,7 @@ final class Comparing {
 
     private byte[] content(Stream stream, int length) {
         return room.opened(stream.readExactly(length))
-                .orElseThrow(() -> new MalformedUpdate("sealed with another secret"));
+                .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret"));
     }
 
     void close() {

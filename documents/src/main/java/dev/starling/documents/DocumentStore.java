@@ -94,7 +94,7 @@ final class DocumentStore {
         }
     }
 
-    /** Returns whether the store was given every update. */
+    /** Returns whether every update was passed to the store. */
     boolean isComplete() {
         return !incomplete && !journal.isLost();
     }
@@ -109,7 +109,7 @@ final class DocumentStore {
         return true;
     }
 
-    /** The peer's own application has opened the document too, so the quota for browsers' rooms no longer applies. */
+    /** Removes the quota for browsers' rooms from this document, because the local application has opened it too. */
     void adopt() {
         shelves.adopt(name);
         if (incomplete && refusal == Troubles.Kind.NO_ROOM_TO_KEEP) {

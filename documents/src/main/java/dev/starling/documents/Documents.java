@@ -21,15 +21,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The documents that a peer has open. Safe to use from any thread. */
+/** Opens shared documents on a peer. This class is thread-safe. */
 public final class Documents {
     /** The protocol id by which peers synchronize documents. */
     public static final String PROTOCOL = "/starling/documents/1.0.0";
 
-    /** While a room is opened for a browser: how much of the store all such rooms may take. */
+    /** The storage quota for browsers' rooms. It is set while such a room is being opened on this thread. */
     private static final ThreadLocal<@Nullable Long> GUEST_BYTES_MAX = new ThreadLocal<>();
 
-    /** The peer's, which each call of {@link #on} finds again. */
+    /** The state of one peer, which every call of {@link #on} shares. */
     private static final class Open implements HostProtocol {
         final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
         final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
@@ -42,7 +42,7 @@ public final class Documents {
                     .map(store -> new Shelves(store, host.home()::epochMs, () -> {
                         host.count("documents-forsaken");
                         say("a room that no browser has opened for " + Shelves.FORSAKEN.toDays()
-                                + " days is removed from the store, to make way for another");
+                                + " days was removed from the store to free space");
                     }));
         }
 
@@ -69,6 +69,10 @@ public final class Documents {
         this.open = open;
     }
 
+    /**
+     * Returns the documents of a peer. The first call adds the document protocols to the peer, and waits briefly for
+     * its event loop.
+     */
     public static synchronized Documents on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
         Optional<Open> present = host.joined(Open.class);
@@ -84,21 +88,26 @@ public final class Documents {
         return documents;
     }
 
-    /** Those who know us find each other here, so that they stay together when we are gone. */
+    /**
+     * Adds a rendezvous point, so that the neighbours of this peer find each other and stay connected after it leaves.
+     */
     private static void meetingPoint(ProtocolHost host) {
         try {
             host.add(new RendezvousPoint(RendezvousLimits.DEFAULT));
         } catch (PeerException served) {
-            // This peer is one already.
+            // This peer is a rendezvous point already.
         }
     }
 
     /**
-     * Opens a document: as it was here when the peer has a store, and soon as the others have it. Opened again it is the same, until it was
-     * closed as often.
+     * Opens a document. It starts with the stored content if the peer has a store, and synchronizes in the background.
+     * This call blocks while the key is derived and the content is loaded. Opening the same document again returns the
+     * same object, which must be closed as often as it was opened.
      *
-     * @param name which one
-     * @param secret who knows it reads and writes; others who carry its changes see neither name nor content
+     * @param name the name of the document
+     * @param secret the secret that grants read and write access; peers that only forward updates see neither the name
+     *     nor the content
+     * @throws PeerException with {@code CLOSED} if the peer is closed
      */
     public OpenDocument open(String name, String secret) {
         Room room = Room.of(name, secret);
@@ -136,24 +145,25 @@ public final class Documents {
     }
 
     /**
-     * Told in sentences for people when changes of a document do not get to the disk or to others: once for each document and reason. Where
-     * nobody listens they go to {@link System#getLogger} as warnings.
+     * Adds a listener for human-readable reports that a document's changes cannot be stored or sent. Each reason is
+     * reported once per document. Without a listener, the reports are logged as warnings through
+     * {@link System#getLogger}.
      *
-     * @param listener on any thread, while the document waits: it does not block, and uses no document
+     * @param listener called on any thread while the document is locked; it must not block or use a document
      */
     public Documents onProblem(Consumer<? super String> listener) {
         open.listeners.add(listener);
         return this;
     }
 
-    /** Whether nobody has it open any more. */
+    /** Releases one reference, and returns whether it was the last. */
     private boolean release(Bytes id, OpenDocument document) {
         OpenDocument present =
                 open.documents.computeIfPresent(id, (any, one) -> one == document && one.released() ? null : one);
         return present != document;
     }
 
-    /** Somebody wants to compare a document. */
+    /** Handles an incoming synchronization stream. */
     private void answer(Stream stream) {
         OpenDocument document = asked(stream);
         if (document == null) {
@@ -162,7 +172,7 @@ public final class Documents {
         try {
             document.answer(stream);
         } catch (PeerException | MalformedUpdate gone) {
-            // Whoever asked asks again, or somebody else.
+            // The initiator retries, or queries another peer.
             host.count("documents-not-compared");
         }
     }

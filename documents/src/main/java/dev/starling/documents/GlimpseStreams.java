@@ -20,14 +20,15 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Glimpses between neighbours in a room, on a stream for each way. The topic would have each of them signed, checked by everybody and passed on
- * to all who have it already. Whoever wants them opens the stream, and answers every third message by a byte.
+ * Carries ephemeral updates, such as cursor movements, directly between neighbours, on one stream per direction. In the
+ * topic, each update would be signed, verified by every peer, and forwarded to peers that already have it. The receiver
+ * opens the stream and acknowledges every third message with one byte.
  */
 final class GlimpseStreams {
     static final String PROTOCOL = "/starling/glimpses/1.0.0";
 
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
-    /** Before somebody is asked again who has not answered, or has ended. */
+    /** The delay before reopening a stream to a neighbour that did not respond or closed it. */
     private static final long AGAIN_NS = 5_000_000_000L;
 
     private static final byte[] TOOK = {1};
@@ -38,9 +39,9 @@ final class GlimpseStreams {
     private final RandomGenerator random;
     private final Consumer<RoomInput> machine;
     private final Map<PeerId, Inbox<Bytes>> takers = new ConcurrentHashMap<>();
-    /** Whom we listen to. */
+    /** The neighbours from which this peer receives updates. */
     private final Set<PeerId> hearing = ConcurrentHashMap.newKeySet();
-    /** On the home loop. */
+    /** The time of the last request to each neighbour. Accessed only on the host's event loop. */
     private final Map<PeerId, Long> askedNs = new HashMap<>();
 
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
@@ -54,9 +55,9 @@ final class GlimpseStreams {
         this.machine = machine;
     }
 
-    // ---- ours, for others
+    // ---- sending
 
-    /** Somebody wants them; until he goes. */
+    /** Sends updates on an incoming stream until the receiver leaves. */
     void answer(Stream stream) {
         PeerId to = stream.connection().remote();
         Inbox<Bytes> taker =
@@ -72,7 +73,7 @@ final class GlimpseStreams {
                 machine.accept(new RoomInput.Took(to));
             }
         } catch (PeerException gone) {
-            // Then he takes nothing more.
+            // The receiver is gone.
         } finally {
             taker.close();
             open.remove(stream);
@@ -83,7 +84,7 @@ final class GlimpseStreams {
         }
     }
 
-    /** From any thread; never waits. */
+    /** Queues updates for a neighbour. It may be called from any thread and never blocks. */
     void tell(PeerId to, Bytes glimpses) {
         Inbox<Bytes> taker = takers.get(to);
         if (taker != null) {
@@ -99,13 +100,13 @@ final class GlimpseStreams {
                     .put(sealed)
                     .array());
         } catch (PeerException gone) {
-            // Whoever reads what he has taken learns it, too.
+            // The thread that reads the acknowledgements handles this failure.
         }
     }
 
-    // ---- others', for us
+    // ---- receiving
 
-    /** On the home loop, every second. */
+    /** Opens a stream to each neighbour that has none. It runs every second on the host's event loop. */
     void look(List<PeerId> neighbours, long nowNs) {
         askedNs.keySet().retainAll(neighbours);
         for (PeerId neighbour : neighbours) {
@@ -132,8 +133,7 @@ final class GlimpseStreams {
                 open.remove(stream);
             }
         } catch (PeerException | MalformedUpdate gone) {
-            // He does not have the room open, does not know this protocol, or has left: the topic has his glimpses,
-            // too.
+            // The neighbour has closed the room, lacks this protocol, or has left. The topic also carries its updates.
         } finally {
             hearing.remove(from);
             machine.accept(new RoomInput.Glimpsed(from, Bytes.EMPTY));
@@ -143,10 +143,10 @@ final class GlimpseStreams {
     private Bytes read(Stream stream) {
         int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
-            throw new MalformedUpdate("glimpses of " + length + " bytes");
+            throw new MalformedUpdate("an ephemeral update of " + length + " bytes is too long");
         }
         return Bytes.wrap(room.opened(stream.readExactly(length))
-                .orElseThrow(() -> new MalformedUpdate("sealed with another secret")));
+                .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret")));
     }
 
     void close() {

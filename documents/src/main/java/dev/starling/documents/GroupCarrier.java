@@ -24,29 +24,36 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document's changes as messages of a group of the Stream Relay Protocol. Caches bring them to who was away for hours; for what is older, or
- * was lost, one member after another is asked. See docs/protocol/documents.md, section 5.
+ * Carries a document's updates as messages of an SRP group. The group's caches deliver them to peers that were offline
+ * for hours. For older or lost updates, this peer queries one member after another. See docs/protocol/documents.md,
+ * section 5.
  */
 final class GroupCarrier {
     private static final int UPDATE = 0;
     private static final int QUESTION = 1;
-    /** A question in return, which gets none. */
+    /** A request in response to a request. It does not trigger another one. */
     private static final int LAST_QUESTION = 2;
 
     private static final int ANSWER = 3;
 
-    /** Longer answers are published: what goes to one member alone is lost with any of its datagrams. */
+    /** Longer responses are published, because a direct message is lost if any of its datagrams is. */
     private static final int DIRECT_BYTES_MAX = 4 << 10;
-    /** What is written letter by letter leaves together. */
+    /** The time for which updates are batched, so that typed characters share a message. */
     private static final Duration GATHER = Duration.ofMillis(100);
 
     private static final Duration ANSWER_LIVES = Duration.ofMinutes(2);
     private static final long ASK_NS = 30_000_000_000L;
-    /** Everybody gets a published answer, so the whole group has one in so long; whoever it has not served asks again. */
+    /**
+     * The minimum interval between published responses in the whole group, since every member receives them. A member
+     * that was not served asks again.
+     */
     private static final long PUBLISHED_ANSWER_NS = 2_000_000_000L;
-    /** It leaves within so long, unless another comes first. */
+    /** The maximum delay of a published response. It is cancelled if another member publishes one first. */
     private static final long TURN_NS = 3_000_000_000L;
-    /** Each moment of that time is likelier than those before, by e to this in all: among a thousand, one is well ahead. */
+    /**
+     * The exponent of the delay's distribution. Late moments are more likely by up to e to this power, so that among a
+     * thousand members one is clearly first.
+     */
     private static final double TURN_STEEPNESS = 7;
 
     private static final int EVENT_CHARS = 16;
@@ -59,7 +66,7 @@ final class GroupCarrier {
     private final Troubles troubles;
     private final String event;
     private final Bytes eventHash;
-    /** All that follows belongs to its handler. */
+    /** The task queue. Only its handler accesses the mutable fields below. */
     private final Inbox<Runnable> tasks;
 
     private final List<Subscription> subscriptions;
@@ -68,12 +75,12 @@ final class GroupCarrier {
     private boolean answered;
     private long nowNs;
     private long askNs;
-    /** When an answer was published last, by anybody. */
+    /** The time at which any member last published a response. */
     private long publishedNs = -ASK_NS;
-    /** The state vector of whom we will publish an answer to. */
+    /** The state vector for which this peer has scheduled a published response. */
     private byte @Nullable [] owed;
 
-    /** Guards itself. */
+    /** The updates of the current batch. Guarded by its own monitor. */
     private final List<byte[]> gathered = new ArrayList<>();
 
     GroupCarrier(
@@ -117,7 +124,7 @@ final class GroupCarrier {
         }
     }
 
-    /** A change of ours; from any thread. */
+    /** Queues a local update. It may be called from any thread. */
     void changed(byte[] update) {
         synchronized (gathered) {
             gathered.add(update);
@@ -145,7 +152,7 @@ final class GroupCarrier {
         }
     }
 
-    /** Every second; from any thread. */
+    /** Runs the periodic work. It is called every second, from any thread. */
     void time(long now) {
         tasks.put(() -> {
             nowNs = now;
@@ -160,7 +167,7 @@ final class GroupCarrier {
         });
     }
 
-    /** Equal where two have the same, deletions included. */
+    /** Returns a digest that is equal for replicas with the same content, including deletions. */
     private static byte[] mark(Document of) {
         return Hashes.sha256(Snapshot.of(of).format1());
     }
@@ -212,7 +219,7 @@ final class GroupCarrier {
             group.stream(member, event, sealed(ANSWER, lacking));
             return;
         }
-        // Deletions are the same for all who ask, and mostly known to them.
+        // The deletions are the same for all requesters and mostly known to them, so try a response without them.
         byte[] written = Updates.withoutDeletions(lacking);
         boolean brief = written.length <= DIRECT_BYTES_MAX;
         if (brief) {
@@ -248,7 +255,7 @@ final class GroupCarrier {
         return room.sealed(out.toBytes(), random);
     }
 
-    /** What was written last leaves; the group stays joined. */
+    /** Publishes the last batch and stops. The peer stays in the group. */
     void close() {
         subscriptions.forEach(Subscription::close);
         tasks.close();

@@ -7,11 +7,12 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * For a machine that a lock guards instead of a loop, and that knows no calendar.
+ * The environment of a state machine that is guarded by a lock instead of an event loop, and that needs no wall-clock
+ * time.
  *
- * @param clock as of the input that is handled
- * @param random what it draws from
- * @param outputs performs them, under the same lock
+ * @param clock the monotonic time of the current input
+ * @param random the source of randomness
+ * @param outputs performs the outputs, under the same lock
  */
 record GuardedEnv<O>(LongSupplier clock, RandomGenerator random, Consumer<? super O> outputs) implements Env<O> {
     @Override

@@ -16,11 +16,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that stay, in a list of a document. Whoever comes later reads all of them, and everybody reads each after all that its author had
- * read: no answer before its question. Safe to use from any thread.
+ * A persistent log of messages in a document's list, read in causal order: each message follows all messages that its
+ * author had read. A peer that joins later reads all of them. This class is thread-safe, and its methods block only on
+ * the document's lock.
  */
 public final class History {
-    /** Longer than a document takes to ask a neighbour for what is missing. */
+    /** The time that a message waits for its predecessors. A document requests missing updates sooner than this. */
     private static final long PATIENCE_NS = 5_000_000_000L;
 
     private static final int UNREAD_MAX = 1_000_000;
@@ -31,9 +32,9 @@ public final class History {
     /**
      * A message.
      *
-     * @param id the same everywhere
-     * @param fields as they were added
-     * @param own whether it was added here, since the document was opened
+     * @param id the id of the message, which is the same on all peers
+     * @param fields the fields that the author added
+     * @param own whether this peer added it since the document was opened
      */
     public record Entry(String id, Map<String, @Nullable Object> fields, boolean own) {}
 
@@ -42,13 +43,13 @@ public final class History {
     private final RandomGenerator random;
     private final Consumer<String> counts;
 
-    // Under the document's lock.
+    // The document's lock guards the following fields.
     private final CausalOrder<Entry> order = new CausalOrder<>(PATIENCE_NS);
     private final Deque<Entry> unread = new ArrayDeque<>();
     private long nowNs;
     private long early;
 
-    /** Under the document's lock. */
+    /** The caller holds the document's lock. */
     History(OpenDocument document, SharedArray list, RandomGenerator random, Consumer<String> counts, long nowNs) {
         this.document = document;
         this.list = list;
@@ -64,13 +65,15 @@ public final class History {
     }
 
     /**
-     * Adds a message, in values of JSON; returns its id.
+     * Adds a message whose fields are JSON values, and returns its id.
      *
-     * @throws IllegalArgumentException for a field that is called "id" or "after", as those are that make the order
+     * @throws IllegalArgumentException if a field is named "id" or "after", which are reserved, or has an unsupported
+     *     value
      */
     public String add(Map<String, ?> fields) {
         if (fields.containsKey(ID) || fields.containsKey(AFTER)) {
-            throw new IllegalArgumentException("the fields \"id\" and \"after\" make the order; call yours otherwise");
+            throw new IllegalArgumentException(
+                    "the field names \"id\" and \"after\" are reserved for ordering; use other names");
         }
         String id = newId();
         document.edit(open -> {
@@ -83,8 +86,8 @@ public final class History {
     }
 
     /**
-     * The messages that were not read yet, at first all that are there. {@link OpenDocument#onChange} tells when there may be more. One whose
-     * predecessor has not come within five seconds is read without it.
+     * Returns the unread messages, which at first are all messages. {@link OpenDocument#onChange} signals that there
+     * may be more. A message whose predecessor has not arrived within five seconds is returned without it.
      */
     public List<Entry> read() {
         return document.locked((Document open) -> {
@@ -98,7 +101,10 @@ public final class History {
         return HexFormat.of().toHexDigits(random.nextLong());
     }
 
-    /** Other programs may put anything there; objects are messages, also without an order of their own. */
+    /**
+     * Queues new list elements. Other programs may insert anything, so every object counts as a message, even without
+     * ordering fields.
+     */
     private void take(List<?> values, boolean own) {
         for (Object value : values) {
             if (!((value instanceof SharedType type ? type.toPlain() : value) instanceof Map<?, ?> map)) {
@@ -131,7 +137,10 @@ public final class History {
         }
     }
 
-    /** Under the document's lock, every second; whether there is more to read. */
+    /**
+     * Delivers the messages whose wait has timed out, and returns whether there were any. It runs every second under
+     * the document's lock.
+     */
     boolean time(long now) {
         nowNs = now;
         List<Entry> due = order.due(now);

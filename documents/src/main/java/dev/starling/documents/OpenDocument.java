@@ -34,28 +34,29 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document that is open on a peer. Edits leave at once to all who have it open, too; what somebody has missed he gets from any neighbour.
- * Safe to use from any thread.
+ * A shared document that is open on a peer. Edits are sent at once to all peers that have it open, and a peer fetches
+ * missed edits from any neighbour. This class is thread-safe. Methods without a timeout block only on the document's
+ * lock.
  */
 public final class OpenDocument implements AutoCloseable {
-    /** How long an exchange may stand still. */
+    /** The timeout for an exchange that makes no progress. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** Longer changes are fetched by those who hear of them. */
+    /** A longer update is only announced in the topic, and its receivers fetch it. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
     private static final long LOOK_NS = 1_000_000_000L;
-    /** With one neighbour by chance, in case that something was lost on its way. */
+    /** The interval for synchronizing with a random neighbour, in case an update was lost. */
     private static final long COMPARE_NS = 30 * LOOK_NS;
 
-    /** So long a change that is too long for the topic may take to get to our neighbours. */
+    /** The time that an announced update may take to reach this peer's neighbours. */
     private static final long FETCH_NS = 16 * LOOK_NS;
 
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;
     private static final byte NEWS = 1;
     private static final byte PRESENCE = 2;
-    /** Whose changes come from other peers, and are not told to them again. */
+    /** The origin of remote updates, which are not published again. */
     private enum Origin {
         OTHERS
     }
@@ -73,7 +74,7 @@ public final class OpenDocument implements AutoCloseable {
     private final Troubles troubles;
     private final long loaded;
 
-    /** Guards the document and what follows. */
+    /** Guards the document and the following fields. */
     private final Object lock = new Object();
 
     private final Document document;
@@ -83,11 +84,11 @@ public final class OpenDocument implements AutoCloseable {
     private final Retry fetching = new Retry(COMPARE_NS);
     private final Map<String, History> histories = new LinkedHashMap<>();
     private final List<GroupCarrier> groups = new ArrayList<>();
-    /** Who has told of a change that is too long for the topic, and until when it is asked for. */
+    /** The neighbour that announced a long update. It is queried until the time in the next field. */
     private @Nullable PeerId fetchFrom;
 
     private long fetchUntilNs = Long.MIN_VALUE;
-    /** What the last update of others has changed here. */
+    /** The part of the last remote update that was new to this replica. */
     private byte @Nullable [] news;
 
     private long nowNs;
@@ -98,8 +99,11 @@ public final class OpenDocument implements AutoCloseable {
     private final GlimpseStreams glimpses;
 
     /**
-     * @param keeping reads what a store has into the document; null without one
-     * @param closed calls {@link #released} while nobody opens it, and says whether that was the last one
+     * Opens the document.
+     *
+     * @param keeping loads the stored content and returns the store, or null if the peer has none
+     * @param closed calls {@link #released} while no other thread can open the document, and returns whether that was
+     *     the last reference
      */
     OpenDocument(
             Peer peer,
@@ -132,13 +136,15 @@ public final class OpenDocument implements AutoCloseable {
         host.home().execute(this::look);
     }
 
+    /** Returns the name with which the document was opened. */
     public String name() {
         return room.name();
     }
 
     /**
-     * Reads and edits; all edits within it are one change for the others, but for an undo or redo, which is one of its own. Others' changes
-     * wait meanwhile, so be brief. It all counts as one's own edit: somebody else's update goes by {@link #edit(Object, Consumer)}.
+     * Reads and edits the document under its lock, and returns the function's result. All edits form one transaction,
+     * except that an undo or redo forms its own. Remote updates wait meanwhile, so the function should be brief. Every
+     * change counts as local; to apply an update from elsewhere, use {@link #edit(Object, Consumer)}.
      */
     public <T> T with(Function<? super Document, T> use) {
         List<T> result = new ArrayList<>(1);
@@ -146,44 +152,54 @@ public final class OpenDocument implements AutoCloseable {
         return result.getFirst();
     }
 
-    /** Without a transaction: what is applied within it keeps its origin, and is told at once. */
+    /**
+     * Runs a function under the lock without a transaction, so that each update keeps its origin and is reported at
+     * once.
+     */
     <T> T locked(Function<? super Document, T> use) {
         synchronized (lock) {
             return use.apply(document);
         }
     }
 
-    /** As {@link #with}, without a result. */
+    /** Like {@link #with}, without a result. */
     public void edit(Consumer<? super Document> edit) {
         edit(null, edit);
     }
 
-    /** The same with an origin, by which observers and undo histories tell it from one's own; so does {@link #onChange}. */
+    /**
+     * Edits the document with an origin. Observers, undo histories and {@link #onChange} treat a change with a non-null
+     * origin as remote.
+     */
     public void edit(@Nullable Object origin, Consumer<? super Document> edit) {
         synchronized (lock) {
             document.transact(origin, () -> edit.accept(document));
         }
     }
 
-    /** Told after each change, whether others have made it; on a handler of its own, where the document may be read and edited. */
+    /**
+     * Adds a listener that is called after each change, with true for a remote change. It runs on a handler thread, and
+     * may read and edit the document.
+     */
     public void onChange(Consumer<? super Boolean> observer) {
         observers.add(observer);
     }
 
-    /** Neighbours who have it open now; there may be more behind them. */
+    /** Returns the number of directly connected peers that have the document open. */
     public int peers() {
         return topic.peers().size();
     }
 
-    /** Waits until somebody else has it open; false when the time is over first. */
+    /** Blocks until another peer has the document open. Returns false after the timeout. */
     public boolean awaitPeers(Duration timeout) {
         return topic.awaitPeers(1, timeout);
     }
 
     /**
-     * Makes sure that a neighbour has all that is here, and we all that he has.
+     * Blocks until this replica and one neighbour have exchanged all their updates. The timeout applies once to finding
+     * a neighbour and once to the exchange.
      *
-     * @return false when nobody is there within the time, or one side has no room for it
+     * @return false if the time runs out, or if either side has reached its memory limit
      */
     public boolean share(Duration timeout) {
         if (!topic.awaitPeers(1, timeout)) {
@@ -193,9 +209,10 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Waits until all edits so far are on disk, where they outlast a crash. They get there without this, a moment later.
+     * Blocks until all edits so far are durable on disk. Without this call, they are written shortly afterwards.
      *
-     * @return false for a peer without a store, a document that has no room in it ({@link Documents#onProblem}), or a disk that does not take it in time
+     * @return false if the peer has no store, the document does not fit into it (see {@link Documents#onProblem}), or
+     *     the time runs out
      */
     public boolean keep(Duration timeout) {
         if (store == null) {
@@ -225,7 +242,9 @@ public final class OpenDocument implements AutoCloseable {
         return durable.await(timeout).orElse(false);
     }
 
-    /** The list of this name as messages that are read in causal order; the same each time. */
+    /**
+     * Returns the root list with this name as a log of messages in causal order. The same name returns the same object.
+     */
     public History history(String name) {
         synchronized (lock) {
             return histories.computeIfAbsent(
@@ -234,8 +253,8 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Has a group of the Stream Relay Protocol carry it, too: for members that no stream reaches. They call this themselves, and need the
-     * document's secret beside the group's.
+     * Also replicates the document through a group of the Stream Relay Protocol, for members that no libp2p stream
+     * reaches. They must call this method too, and they need the secrets of both the group and the document.
      */
     public OpenDocument over(Cluster group) {
         GroupCarrier carrier = new GroupCarrier(this, group, host, room, random, troubles);
@@ -246,14 +265,14 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Who has it open, here, at other peers and in browsers, and what they show of themselves. Others who have called this are seen from
-     * then on.
+     * Returns the ephemeral state of the document's users on all peers and in browsers. This peer tracks it from the
+     * first call onwards.
      */
     public Presence presence() {
         return presence(RoomConfig.DEFAULT);
     }
 
-    /** With these limits, where nobody has asked before. */
+    /** Returns the presence. The limits apply only if this call creates it. */
     Presence presence(RoomConfig config) {
         synchronized (lock) {
             Presence present = presence;
@@ -272,9 +291,9 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    // ---- what leaves and comes
+    // ---- sending and receiving
 
-    /** Under the lock: a change of ours, or of others. */
+    /** Handles a local or remote update. The caller holds the lock. */
     private void changed(byte[] update, @Nullable Object origin) {
         if (store != null) {
             store.append(update);
@@ -323,7 +342,7 @@ public final class OpenDocument implements AutoCloseable {
             }
             case NEWS -> {
                 synchronized (lock) {
-                    // He passes this on before he has the change himself: he is asked again.
+                    // A neighbour may forward the announcement before it has the update, so the request is repeated.
                     fetchFrom = message.via();
                     fetchUntilNs = nowNs + FETCH_NS;
                     fetching.isDue(false, nowNs);
@@ -335,7 +354,7 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** Where nobody has asked who is here, nobody is told. */
+    /** Passes an input to the presence, if the application has requested one. */
     private void give(RoomInput input) {
         Presence present;
         synchronized (lock) {
@@ -346,7 +365,7 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** Under the lock; whether it was an update that there is room for. */
+    /** Applies a remote update, and returns whether it was valid and fitted into memory. The caller holds the lock. */
     private boolean apply(byte[] update) {
         news = null;
         long dropped = document.dropped();
@@ -366,9 +385,12 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    // ---- comparing with one neighbour
+    // ---- synchronizing with a neighbour
 
-    /** On the home loop, every second: who has come is compared with, and now and then somebody again. */
+    /**
+     * Runs every second on the host's event loop. It synchronizes with new neighbours, and periodically with a random
+     * one.
+     */
     private void look() {
         List<PeerId> neighbours = topic.peers();
         long now = host.home().nowNs();
@@ -408,12 +430,12 @@ public final class OpenDocument implements AutoCloseable {
         timer.at(now + LOOK_NS);
     }
 
-    /** Somebody wants to compare. */
+    /** Handles an incoming synchronization stream. */
     void answer(Stream stream) {
         comparing.answer(stream);
     }
 
-    /** Somebody wants to see where those point who are here. */
+    /** Handles a neighbour's request for ephemeral updates. */
     void answerGlimpses(Stream stream) {
         boolean shown;
         synchronized (lock) {
@@ -427,9 +449,9 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * What a neighbour had and we had not. Our other neighbours may lack it, too.
+     * Applies the difference from a neighbour, and notes that other neighbours may lack it too.
      *
-     * @return false where it is no update, there is no room for it, or the document is closed
+     * @return false if the update is invalid or too large, or the document is closed
      */
     boolean took(byte[] difference) {
         synchronized (lock) {
@@ -442,9 +464,9 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    // ---- the end
+    // ---- closing
 
-    /** Somebody more has opened it, and will close it. */
+    /** Adds a reference, which a call of {@link #close} releases. */
     OpenDocument held(boolean forBrowser) {
         synchronized (lock) {
             opened++;
@@ -455,14 +477,14 @@ public final class OpenDocument implements AutoCloseable {
         return this;
     }
 
-    /** What it weighs of what a store had, where one has opened it and nobody else. */
+    /** Returns the memory use of the stored content if there is only one reference, and 0 otherwise. */
     long loadedForBrowsers() {
         synchronized (lock) {
             return opened == 1 ? loaded : 0;
         }
     }
 
-    /** One less has it open. After the last all is on the shelf, where whoever opens it next reads it. */
+    /** Releases a reference. After the last one, the store holds the complete document. */
     boolean released() {
         synchronized (lock) {
             boolean last = --opened == 0;
@@ -474,8 +496,8 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * To be called as often as it was opened. Others keep it; what was written here and nobody has got goes with us, unless the peer has a
-     * store.
+     * Releases the document. Call it once for each time that it was opened. Edits that no other peer has received are
+     * lost, unless this peer has a store.
      */
     @Override
     public void close() {
@@ -486,7 +508,7 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** The peer ends, or the document is closed; false when it was over already. */
+    /** Stops all work, because the peer or the document is closed. Returns false if it had stopped already. */
     boolean left() {
         List<GroupCarrier> carriers;
         synchronized (lock) {

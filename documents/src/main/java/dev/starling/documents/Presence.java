@@ -24,21 +24,26 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a document open, and what each shows of himself: a name, a colour, where he writes. Nothing of it is kept. Whoever is gone is gone
- * from here, too: at once when his connection ends, within seconds when his peer does. Safe to use from any thread.
+ * The ephemeral state of a document's users, such as their names, colours and cursors. It is the awareness of Yjs,
+ * extended across peers, and it is never stored. A browser's state is removed when its connection ends, and a peer's
+ * state within seconds after the peer has gone. This class is thread-safe, and its methods block only on the document's
+ * lock.
  */
 public final class Presence {
     private final RoomMachine room;
-    /** The document's. */
+    /** The document's lock. */
     private final Object lock;
 
     private final ProtocolHost host;
-    /** Takes a word for the others, and what is to be done when it has left. */
+    /** Publishes a message to the other peers, and runs the callback when it has been sent. */
     private final BiConsumer<Bytes, Runnable> publish;
-    /** Takes glimpses for a neighbour. */
+    /** Sends ephemeral updates to a neighbour. */
     private final BiConsumer<PeerId, Bytes> glimpse;
 
-    /** A screen shows no more than that; each message costs a browser more than what is in it. */
+    /**
+     * The interval for batching updates. A screen cannot show more, and a browser's cost per message exceeds its cost
+     * per update.
+     */
     private static final long REST_NS = 8_000_000;
 
     private final Inbox<RoomInput> soon;
@@ -46,14 +51,14 @@ public final class Presence {
     private final Inbox<Boolean> changes;
     private final List<Runnable> observers = new CopyOnWriteArrayList<>();
     private final Map<Long, Browser> browsers = new HashMap<>();
-    /** Inputs that wait for the lock: the last one of them settles what is new. */
+    /** The number of inputs that wait for the lock. The last of them flushes the pending changes. */
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** The visitor whose message is being handled; 0 for none. */
+    /** The id of the browser whose message is being handled, or 0. */
     private long speaking;
 
     private long last;
-    /** As of the last look: the room's deadlines are seconds apart. */
+    /** The time of the last tick. This is precise enough, because the room's deadlines are seconds apart. */
     private long nowNs;
 
     private boolean over;
@@ -81,17 +86,22 @@ public final class Presence {
         settleSoon();
     }
 
-    /** Shows this of oneself, in values of JSON. Editors in browsers look for {@code user} with {@code name} and {@code color}. */
+    /**
+     * Sets the local user's state, as JSON values. Editors in browsers expect {@code user} with {@code name} and
+     * {@code color}.
+     *
+     * @throws IllegalArgumentException if a value is not supported
+     */
     public void show(Map<String, ?> state) {
         give(new RoomInput.Shown(Optional.of(Json.write(Values.of(state)))));
     }
 
-    /** Shows nothing more; the document stays open. */
+    /** Removes the local user's state. The document stays open. */
     public void leave() {
         give(new RoomInput.Shown(Optional.empty()));
     }
 
-    /** What everybody shows who is here, by the number that each writes with; also we ourselves. */
+    /** Returns the state of every user, including the local one, by Yjs client id. */
     public SortedMap<Long, Map<String, @Nullable Object>> everybody() {
         SortedMap<Long, String> shown;
         synchronized (lock) {
@@ -102,26 +112,26 @@ public final class Presence {
         return all;
     }
 
-    @SuppressWarnings("unchecked") // the room takes objects alone, and these have texts as keys
+    @SuppressWarnings("unchecked") // The room accepts only JSON objects, and their keys are strings.
     private static Map<String, @Nullable Object> fields(String json) {
         return Json.parse(json) instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 
-    /** Told when somebody comes, goes or shows something else; on a handler of its own. */
+    /** Adds a listener that is called on a handler thread when a user joins, leaves or changes state. */
     public void onChange(Runnable observer) {
         observers.add(observer);
     }
 
-    /** Browsers that are connected with this peer. */
+    /** Returns the number of browsers that are connected to this room on this peer. */
     public int browsers() {
         synchronized (lock) {
             return room.visitors();
         }
     }
 
-    // ---- for those who bring browsers
+    // ---- browsers
 
-    /** @return by which it is known to the room */
+    /** Adds a browser, and returns its id in the room. */
     long enter(Browser browser) {
         long visitor;
         synchronized (lock) {
@@ -151,7 +161,7 @@ public final class Presence {
         }
     }
 
-    // ---- the machine
+    // ---- the state machine
 
     void give(RoomInput input) {
         waiting.incrementAndGet();
@@ -172,12 +182,12 @@ public final class Presence {
         }
     }
 
-    /** Something has changed by whoever holds the lock now. */
+    /** Schedules a tick, because the thread that holds the lock has changed the document. */
     void settleSoon() {
         soon.put(new RoomInput.Tick());
     }
 
-    /** Under the lock, on the home loop. */
+    /** Advances the clock. It runs on the host's event loop, under the lock. */
     void time(long now) {
         nowNs = now;
         settleSoon();
@@ -208,7 +218,7 @@ public final class Presence {
         }
     }
 
-    /** Under the lock. */
+    /** Closes the room. The caller holds the lock. */
     void close() {
         room.handle(new RoomInput.Closed(), env);
         over = true;

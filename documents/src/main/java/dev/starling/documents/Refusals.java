@@ -4,21 +4,22 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rooms.RoomRefusal;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a refusal by a room or by the signalling. */
+/** Reports the messages that a room or the signalling server has rejected. */
 final class Refusals {
     private Refusals() {}
 
-    /** Counts it, and tells of it where a browser is the cause. */
+    /** Counts a rejection, and reports it to the browser's connection if a browser caused it. */
     static void note(RoomRefusal why, @Nullable Browser cause, ProtocolHost host) {
         host.count("rooms-" + why.code());
         if (cause == null) {
             return;
         }
         switch (why) {
-            case MALFORMED -> cause.refused("a message that is not understood");
-            case STATE_TOO_LONG -> cause.refused("a message that is too long to be passed on");
-            case TOO_MANY -> cause.refused("more rooms or clients than are taken");
-            // Browsers repeat what they hear of others; the rest is told with the end of the connection.
+            case MALFORMED -> cause.refused("a malformed message");
+            case STATE_TOO_LONG -> cause.refused("a message that is too long to forward");
+            case TOO_MANY -> cause.refused("more rooms or clients than the limit allows");
+            // Browsers echo other clients' states, which is harmless. The other reasons are reported when the
+            // connection is closed.
             case NOT_THEIRS, FORBIDDEN, FULL, DOCUMENT_TOO_LONG, TOO_SLOW -> {}
         }
     }

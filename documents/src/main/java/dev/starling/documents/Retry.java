@@ -3,7 +3,7 @@ package dev.starling.documents;
 import dev.starling.core.Env;
 import dev.starling.retry.Backoff;
 
-/** When to ask again for something that is missing: after a second, then ever more rarely. */
+/** Schedules repeated requests for missing data, with a backoff that starts at one second. */
 final class Retry {
     private static final long FIRST_NS = 1_000_000_000L;
 
@@ -15,7 +15,7 @@ final class Retry {
         backoff = Backoff.exponential(FIRST_NS, longestNs);
     }
 
-    /** To be asked every second. */
+    /** Returns whether a request is due. The caller polls it every second. */
     boolean isDue(boolean missing, long nowNs) {
         if (!missing) {
             dueNs = Env.NEVER;

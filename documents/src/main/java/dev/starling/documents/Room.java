@@ -9,13 +9,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What those who share a document have in common. Everything is made from name and secret: the key, and the id by which they find each
- * other, from which nobody learns either.
+ * The name, id and encryption key of a document. The id and the key are derived from the name and the secret. Peers
+ * find each other by the id, which reveals neither.
  */
 record Room(String name, Bytes id, PasswordSeal seal) {
     static final int ID_BYTES = 32;
 
-    /** Keys are slow to make, and all peers of a simulation open the same document. */
+    /** A cache of the last result. Key derivation is slow, and all peers of a simulation open the same document. */
     private record Last(String name, String secret, Room room) {}
 
     private static volatile @Nullable Last last;
@@ -46,7 +46,7 @@ record Room(String name, Bytes id, PasswordSeal seal) {
         return Bytes.concat(Bytes.wrap(iv), Bytes.wrap(seal.seal(iv, content))).toArray();
     }
 
-    /** Empty for what was sealed with another secret. */
+    /** Decrypts a message. The result is empty if it was encrypted with another secret. */
     Optional<byte[]> opened(byte[] sealed) {
         return sealed.length < PasswordSeal.IV_BYTES
                 ? Optional.empty()

@@ -16,11 +16,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shelves of a peer's documents. Those that only browsers have opened are guests: they stand in a list, which outlasts the peer, and
- * take so much room together and no more. Safe to use from any thread.
+ * Opens the journals of a peer's documents. Documents that only browsers have opened are guests: a persistent list
+ * records them, and they share a storage quota. This class is thread-safe.
  */
 final class Shelves {
-    /** A guest that nobody has opened for so long makes way where there is no room. */
+    /** A guest that was not opened for this long may be removed when the quota is used up. */
     static final Duration FORSAKEN = Duration.ofDays(30);
 
     private static final String LIST = "rooms";
@@ -28,18 +28,18 @@ final class Shelves {
     private static final int NAME_CHARS = 32;
     private static final int ENTRY_BYTES = NAME_CHARS + 2 * Long.BYTES;
     private static final int GUESTS_MAX = Shelf.WHOLE_BYTES_MAX / ENTRY_BYTES;
-    /** Room is given in such steps, so that the list is seldom written. */
+    /** Quota is allocated in steps of this size, so that the list is rarely written. */
     private static final long STEP_BYTES = 128 << 10;
-    /** A folder, the ends of its files, and the heads of records. */
+    /** An estimate of the overhead per document: a folder, partly used blocks and record headers. */
     private static final long BESIDE_BYTES = 64 << 10;
 
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
     private record Guest(long bytes, long visitedMs) {}
 
-    /** A shelf that is in use. */
+    /** The state of an open document. */
     private static final class Use {
-        /** What all guests may take; empty for a document of the peer's own. */
+        /** The quota of all guests, or empty for a document of the local application. */
         OptionalLong bytesMax = OptionalLong.empty();
 
         @Nullable
@@ -54,12 +54,16 @@ final class Shelves {
     private final Shelf list;
     private long guestBytes;
 
-    /** @param forsaken told of each guest that has made way */
+    /**
+     * Loads the list of guests.
+     *
+     * @param forsaken called for each guest that is removed
+     */
     Shelves(PeerStore store, LongSupplier epochMs, Runnable forsaken) {
         this.store = store;
         this.epochMs = epochMs;
         this.forsaken = forsaken;
-        // Before any guest's, and so written before it.
+        // This shelf is opened before any guest's, so the store also writes it first.
         list = store.shelf(LIST);
         ByteBuffer in = ByteBuffer.wrap(list.whole().shared());
         while (in.remaining() >= ENTRY_BYTES) {
@@ -76,9 +80,9 @@ final class Shelves {
     }
 
     /**
-     * The journal of a shelf, for one user until it is closed. May wait for the disk.
+     * Opens a document's journal for exclusive use until {@link #close}. It may block on the disk.
      *
-     * @param bytesMax what all guests may take, where it is opened for a browser
+     * @param bytesMax the quota of all guests, if a browser opens the document
      */
     Journal open(String name, OptionalLong bytesMax) {
         Use use = new Use();
@@ -104,7 +108,7 @@ final class Shelves {
         return shelf instanceof Journal.Source ? new ShelfJournal(shelf) : new OverflowJournal(store, name);
     }
 
-    /** The peer's own program has opened it: it is a guest no longer. */
+    /** Removes a document from the guests, because the local application has opened it. */
     synchronized void adopt(String name) {
         Use use = used.get(name);
         if (use != null) {
@@ -117,7 +121,7 @@ final class Shelves {
         }
     }
 
-    /** Whether an open shelf may have so much; where it may, that counts from now on. */
+    /** Reserves quota so that an open document can hold {@code contentBytes}, and returns whether that succeeded. */
     synchronized boolean takes(String name, long contentBytes) {
         Use use = used.get(name);
         if (use == null || use.bytesMax.isEmpty()) {
@@ -138,7 +142,7 @@ final class Shelves {
         return true;
     }
 
-    /** Nobody goes unless that makes room enough. */
+    /** Removes expired guests, but only if that frees enough space. */
     private boolean makeWay(long more, long bytesMax) {
         if (guestBytes + more <= bytesMax) {
             return true;

@@ -21,18 +21,21 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Where browsers with {@code y-webrtc} find each other, also at different peers: each room is a topic among these. */
+/**
+ * A signalling server for {@code y-webrtc}. Each room is a GossipSub topic, so browsers find each other even if they
+ * are connected to different peers.
+ */
 final class Signals implements AutoCloseable {
     private static final int UNSUPPORTED = 1003;
 
     private static final long LOOK_NS = 1_000_000_000L;
     /**
-     * Two browsers that call each other at the same time miss each other for good (y-webrtc). So of two peers who meet one says who is
-     * there, and only when the other has said nothing for so long.
+     * With y-webrtc, two browsers that call each other simultaneously never connect. So when two peers meet, only one
+     * announces its browsers, and only after the other has been silent for this long.
      */
     private static final long PATIENCE_NS = LOOK_NS;
 
-    /** A room among peers, and those who were in it at the last look. */
+    /** The topic of a room, and its peers at the last check. */
     private record Shared(Topic topic, Set<PeerId> present) {}
 
     private final ProtocolHost host;
@@ -40,16 +43,16 @@ final class Signals implements AutoCloseable {
     private final Gossip gossip;
     private final LinkLoop.Timer timer;
 
-    /** Guards what follows. */
+    /** Guards the following fields. */
     private final Object lock = new Object();
 
     private final SignalMachine machine;
     private final Map<Long, Browser> browsers = new HashMap<>();
     private final Map<String, Shared> topics = new LinkedHashMap<>();
-    /** Rooms in which somebody new has said nothing yet, and when he is told who is there. */
+    /** The time at which to announce the local browsers, for each room with a new peer that has sent nothing yet. */
     private final Map<String, Long> unheard = new HashMap<>();
 
-    /** The visitor whose message is being handled; 0 for none. */
+    /** The id of the browser whose message is being handled, or 0. */
     private long speaking;
 
     private long last;
@@ -61,7 +64,7 @@ final class Signals implements AutoCloseable {
         this.self = self;
         this.gossip = gossip;
         machine = new SignalMachine(roomsMax);
-        // It has no deadlines, and draws nothing.
+        // The machine uses neither time nor randomness.
         env = new GuardedEnv<>(() -> 0, new SplittableRandom(0), this::perform);
         timer = host.home().timer(this::look);
     }
@@ -76,7 +79,9 @@ final class Signals implements AutoCloseable {
             @Override
             public void said(Bytes message) {
                 host.count("rooms-" + RoomRefusal.MALFORMED.code());
-                browser.dismiss(UNSUPPORTED, "signalling has texts; a document's address has the name of a room");
+                browser.dismiss(
+                        UNSUPPORTED,
+                        "signalling accepts only text messages; for a document, add the room name to the URL");
             }
 
             @Override
@@ -125,7 +130,8 @@ final class Signals implements AutoCloseable {
             }
             case SignalOutput.Publish(String room, String text) -> {
                 Shared shared = topics.get(room);
-                // A topic would keep it for the first who comes, who is about to speak himself.
+                // A topic without peers would queue the message for the first peer, which is about to announce its own
+                // browsers.
                 if (shared != null && !shared.topic.peers().isEmpty()) {
                     shared.topic.publish(text);
                 }
@@ -137,7 +143,7 @@ final class Signals implements AutoCloseable {
 
     private void wanted(String room, boolean wanted) {
         if (wanted) {
-            // Others' rooms have names that say something.
+            // The name is hashed, because it may reveal something about the room.
             Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).shared()));
             Topic topic = gossip.topic("/starling/signalling/" + name.hex());
             topic.subscribe(message -> heard(room, message.text()));
@@ -154,7 +160,10 @@ final class Signals implements AutoCloseable {
         }
     }
 
-    /** On the home loop: who has only come has not heard what was said before. */
+    /**
+     * Announces the local browsers to new peers, which have missed their first messages. It runs on the host's event
+     * loop.
+     */
     private void look() {
         synchronized (lock) {
             for (String room : List.copyOf(topics.keySet())) {

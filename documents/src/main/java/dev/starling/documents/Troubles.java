@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What keeps the changes of one document from a disk or from others: counted each time, said once. Safe to use from any thread. */
+/**
+ * Reports why a document's changes cannot be stored or sent. Each occurrence is counted, and each kind is reported
+ * once. This class is thread-safe.
+ */
 final class Troubles {
     enum Kind {
         TOO_LONG_TO_KEEP(
@@ -13,15 +16,14 @@ final class Troubles {
                         + " stored is lost when the last peer that has it ends. Delete content, or continue in another"
                         + " document"),
         NO_ROOM_TO_KEEP(
-                "is not kept on disk any further, because the rooms that browsers have opened have used up their quota."
+                "is no longer stored on disk, because the rooms that browsers have opened have used up their quota."
                         + " Its latest changes are lost when the last peer that has it closes it"),
-        TOO_LONG_TO_SEND(
-                "differs between two peers by more than the 64 MiB that they exchange: they do not become equal."
-                        + " Delete from it, or go on in another document"),
+        TOO_LONG_TO_SEND("cannot be synchronized, because two peers differ by more than 64 MiB."
+                + " Delete content, or continue in another document"),
         TOO_LONG_FOR_GROUP(
-                "has a change of more than the 1 MiB that a group carries: only peers that a stream reaches get it"),
-        FULL("takes all the memory that it may (weightMax): changes of others are refused"),
-        DAMAGED("was damaged in the store: some changes are missing until somebody comes who has them");
+                "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it"),
+        FULL("has reached its memory limit (weightMax), so remote changes are refused"),
+        DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects");
 
         private final String text;
 
@@ -36,7 +38,7 @@ final class Troubles {
     private final Set<Kind> said = EnumSet.noneOf(Kind.class);
 
     Troubles(String name, Consumer<String> counts, Consumer<String> people) {
-        // Strangers name rooms.
+        // Untrusted clients choose room names, so control characters are replaced.
         this.name = name.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
         this.counts = counts;
         this.people = people;
@@ -53,10 +55,10 @@ final class Troubles {
         return said.add(kind);
     }
 
-    /** All is on the shelf; the next time that it is not is said again. */
+    /** Records that the document is completely stored again, so that a later failure is reported again. */
     void kept() {
         if (wasNotKept()) {
-            people.accept("the document \"" + name + "\" is kept again, with all that was written meanwhile");
+            people.accept("the document \"" + name + "\" is stored again, including all changes made in the meantime");
         }
     }
 

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a neighbour had and we had not. Where it was written apart, others lack it, too; but mostly it is on its way in the topic. If it
- * has not come there after a moment, the neighbours are invited to fetch it, and do the same. Told in the topic, what each of a thousand has caught
- * up with would go to all of them. Under the document's lock.
+ * Tracks updates that arrived by synchronization but were not seen in the topic. Usually they are still in flight
+ * there. If they were written during a partition, other peers lack them too, so after a short delay the neighbours are
+ * invited to fetch them, and those do the same. Publishing them instead would make each of a thousand peers send its
+ * catch-up to all others. The document's lock guards this class.
  */
 final class Untold {
     private static final long PATIENCE_NS = 2_000_000_000L;
@@ -27,7 +28,7 @@ final class Untold {
         news.add(update);
     }
 
-    /** It has come in the topic. */
+    /** Records an update that arrived in the topic. */
     void heard(byte[] update) {
         if (!news.isEmpty() && heardBytes < HEARD_BYTES_MAX) {
             heard.add(update);
@@ -35,7 +36,7 @@ final class Untold {
         }
     }
 
-    /** Whether the neighbours are to be invited now. */
+    /** Returns whether the neighbours should be invited now. */
     boolean isDue(long nowNs) {
         if (nowNs < dueNs) {
             return false;

@@ -2,17 +2,20 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 
-/** A browser that is connected, for whoever has its connection. These may wait for others who use the same document. */
+/**
+ * The session of a connected browser. The web server calls these methods for each event of the connection, in order.
+ * They may block on the document's lock.
+ */
 public interface Visit {
-    /** It has sent a binary message. */
+    /** Handles a binary message from the browser. */
     void said(Bytes message);
 
-    /** It has sent a text. */
+    /** Handles a text message from the browser. */
     void said(String text);
 
-    /** It has taken too little of what it was sent, and is let go. */
+    /** Records that the server disconnects the browser because it reads too slowly. */
     void tooSlow();
 
-    /** Its connection has ended. */
+    /** Ends the session after the connection has closed. */
     void left();
 }

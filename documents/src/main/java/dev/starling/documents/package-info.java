@@ -1,11 +1,18 @@
 /**
- * Documents that the people of a peer-to-peer network change together, with no server that has to stay. See docs/protocol/documents.md.
+ * Shared documents that peers edit together without a server.
  *
- * <pre>
- *   {@link dev.starling.documents.Documents}.on(peer).open("plan", secret) ── {@link dev.starling.documents.OpenDocument}
- *        updates, sealed: gossipsub            ─► everybody who has it open
- *        what was missed: a stream of our own  ◄► any neighbour
- * </pre>
+ * <p>{@link dev.starling.documents.Documents} opens a document on a peer, and
+ * {@link dev.starling.documents.OpenDocument} reads and edits it. Encrypted updates travel in a GossipSub topic, and a
+ * peer fetches the updates that it missed from any neighbour. {@link dev.starling.documents.History} adds messages in
+ * causal order, {@link dev.starling.documents.Presence} adds ephemeral state, and
+ * {@link dev.starling.documents.BrowserRooms} serves Yjs clients. See docs/protocol/documents.md.
+ *
+ * <pre>{@code
+ * try (OpenDocument plan = Documents.on(peer).open("plan", "secret")) {
+ *     plan.edit(document -> document.text("notes").insert(0, "Bread"));
+ *     boolean replicated = plan.share(Duration.ofSeconds(10));
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.documents;

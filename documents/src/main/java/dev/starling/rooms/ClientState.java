@@ -9,10 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client shows of itself, as awareness has it.
+ * One client's entry in an awareness update.
  *
- * @param clock grows with each word about it
- * @param json an object; null for one who has left
+ * @param client the Yjs client id
+ * @param clock increases with each update of this client
+ * @param json the state as a JSON object, or null if the client has left
  */
 record ClientState(long client, long clock, @Nullable String json) {
     private static final String GONE = "null";
@@ -26,7 +27,11 @@ record ClientState(long client, long clock, @Nullable String json) {
         }
     }
 
-    /** @throws dev.starling.document.wire.MalformedUpdate where it is nothing of the kind: browsers stumble over what is no JSON */
+    /**
+     * Decodes an awareness update, and validates its JSON because invalid JSON would break the browsers.
+     *
+     * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid
+     */
     static List<ClientState> read(ByteReader in) {
         List<ClientState> states = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
@@ -34,7 +39,7 @@ record ClientState(long client, long clock, @Nullable String json) {
             long clock = in.varUint();
             String json = in.string();
             Object value = Json.parse(json);
-            // What is no object is shown as one without fields.
+            // A state that is not an object counts as an empty object.
             states.add(new ClientState(client, clock, value == null ? null : value instanceof Map ? json : "{}"));
         }
         return states;

@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** How messages get to browsers. A page sees whole messages alone, and cannot tell a long one from a dead peer: it may ask for pieces. */
+/**
+ * Sends messages to browsers. A page sees only complete WebSocket messages and cannot distinguish a long one from a
+ * dead peer, so it may request fragments.
+ */
 final class Delivery {
     private static final int PIECE_BYTES = 16 << 10;
 
@@ -35,7 +38,10 @@ final class Delivery {
         }
     }
 
-    /** A sign of life, unasked: the question of a page waits behind whatever long it is sending. */
+    /**
+     * Sends an unsolicited keep-alive. A page cannot probe the peer itself, because its probe would wait behind any
+     * long upload.
+     */
     static void alive(Collection<Visitor> all, Env<? super RoomOutput> env) {
         send(all, visitor -> visitor.takesPieces, piece(Bytes.EMPTY, false), env);
     }

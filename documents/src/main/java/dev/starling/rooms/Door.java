@@ -2,7 +2,10 @@ package dev.starling.rooms;
 
 import java.util.regex.Pattern;
 
-/** Where browsers reach a peer: {@code http://HOST:PORT}, without a path, so that it is an origin, too. */
+/**
+ * Validates and compares the URLs of peers' web servers. Such a URL has the form {@code http://HOST:PORT}, so it is
+ * also an origin.
+ */
 final class Door {
     private static final int CHARS_MAX = 128;
     private static final Pattern HERE = Pattern.compile("http://(localhost|127\\.0\\.0\\.1|\\[::1]):");
@@ -11,7 +14,8 @@ final class Door {
     private Door() {}
 
     /**
-     * Whether a page comes from there. One that was opened on its own machine says so by other names than others know: then the port counts.
+     * Returns whether an origin belongs to a URL. A page that was opened on the peer's own machine has a loopback
+     * origin, so only its port is compared.
      */
     static boolean isFrom(String door, String origin) {
         return door.equals(origin)

@@ -5,10 +5,16 @@ import dev.starling.document.Document;
 import dev.starling.document.Updates;
 import dev.starling.document.wire.ByteReader;
 
-/** How long browsers may make a document. Changes are added up; only when that is too much, message and document are measured. */
+/**
+ * Limits the size to which browsers may grow a document. It adds up the sizes of updates, and encodes the document to
+ * measure it only when that sum exceeds the limit.
+ */
 final class LengthLimit {
     private static final long UNKNOWN = Integer.MAX_VALUE;
-    /** It may be too long by one part in so many, so that a full room is not measured at every letter. */
+    /**
+     * The document may exceed the limit by one part in this number, so that a nearly full room is not measured at every
+     * keystroke.
+     */
     private static final int SLACK_PARTS = 256;
 
     private final Document document;
@@ -22,7 +28,7 @@ final class LengthLimit {
         document.onUpdate((update, origin) -> bytes += update.length);
     }
 
-    /** Whether there is room for a sync message that writes. What the document has already, and deletions, need none. */
+    /** Returns whether a sync message fits. Known content and deletions need no space. */
     boolean takes(Bytes message) {
         if (bytes + message.length() <= bytesMax) {
             return true;

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a peer says to the others in a room about those who are here through it.
+ * The message in which a peer reports its local clients to the other peers of a room.
  *
- * @param silenceMs when nothing is heard of it for so long, it is gone; 0 where nobody is here through it
- * @param doors where browsers reach it
- * @param glimpses by client
+ * @param silenceMs the silence after which the sender counts as gone, or 0 if it has no clients
+ * @param doors the URLs at which browsers reach the sender
+ * @param states the awareness states of its clients
+ * @param glimpses the ephemeral updates, by client
  */
 record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Map<Long, Bytes> glimpses) {
     private static final int VERSION = 1;
@@ -38,11 +39,15 @@ record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Ma
         });
     }
 
-    /** @throws dev.starling.document.wire.MalformedUpdate where it is none */
+    /**
+     * Decodes a message.
+     *
+     * @throws dev.starling.document.wire.MalformedUpdate if it is invalid
+     */
     static PeerWord read(Bytes word) {
         ByteReader in = new ByteReader(word.shared());
         if (in.varUint() != VERSION) {
-            // Somebody newer: we do not know what he says of whom.
+            // A message of a newer version is treated as empty.
             return new PeerWord(0, List.of(), List.of(), Map.of());
         }
         long silenceMs = in.varUint();
@@ -57,7 +62,11 @@ record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Ma
         return new PeerWord(silenceMs, doors, states, readGlimpses(in));
     }
 
-    /** @throws dev.starling.document.wire.MalformedUpdate where there are none */
+    /**
+     * Decodes ephemeral updates.
+     *
+     * @throws dev.starling.document.wire.MalformedUpdate if they are invalid
+     */
     static Map<Long, Bytes> readGlimpses(ByteReader in) {
         Map<Long, Bytes> glimpses = new LinkedHashMap<>();
         for (int left = in.count(); left > 0; left--) {

@@ -12,16 +12,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who is in a room, through whom, and of whom something new is to be told. */
+/**
+ * The table of a room's clients: each one's state, the source that may update it, and whether it has unsent changes.
+ */
 final class Presences {
-    /** So long it is remembered that somebody has left, in case that older words about him are still on their way. */
+    /** The time for which a departure is remembered, because older updates about that client may still be in flight. */
     private static final long REMEMBERED_NS = 60_000_000_000L;
 
-    /** What became of a word about a client. */
+    /** The result of applying an update about a client. */
     enum Taken {
         NEWS,
         KNOWN,
-        /** He has left by a later word: whoever says this has to say it anew. */
+        /** The client left at a later clock, so the sender must announce it again with a higher one. */
         GONE_SINCE,
         NOT_THEIRS,
         FULL
@@ -36,7 +38,7 @@ final class Presences {
         Voice voice;
         Bytes glimpse = Bytes.EMPTY;
         long goneNs;
-        /** Until when the word of another peer holds. */
+        /** The time until which another peer's report of this client is valid. */
         long vouchedUntilNs;
 
         Presence(Voice voice) {
@@ -53,7 +55,7 @@ final class Presences {
         this.clientsMax = clientsMax;
     }
 
-    /** Takes what somebody says about a client. */
+    /** Applies a source's update about a client. */
     Taken take(ClientState said, Voice by, long nowNs) {
         Presence known = all.get(said.client());
         if (known == null) {
@@ -70,7 +72,7 @@ final class Presences {
                 return said.json() == null ? Taken.KNOWN : Taken.GONE_SINCE;
             }
         } else if (known.voice != by && !mayTakeOver(known, said, by)) {
-            // Browsers repeat what they have heard of others: no offence.
+            // Browsers echo the states of other clients, which is not an error.
             return said.clock() <= known.clock && said.json() != null ? Taken.KNOWN : Taken.NOT_THEIRS;
         } else if (said.clock() < known.clock || (said.clock() == known.clock && said.json() != null)) {
             known.voice = by;
@@ -88,8 +90,9 @@ final class Presences {
     }
 
     /**
-     * A browser that has lost its connection comes through another one or another peer, before the old one is known to be dead. It is the
-     * first thing that a connection says; later on, one that shows nothing itself repeats what it was told. From other peers a newer word is needed to take one of ours.
+     * Returns whether a new source may take over a client. A browser that lost its connection reconnects, possibly to
+     * another peer, before the old connection is known to be dead. Its own state is then the first one that it sends;
+     * any later one may be an echo. A remote peer needs a higher clock to take over a local client.
      */
     private static boolean mayTakeOver(Presence known, ClientState said, Voice by) {
         return said.json() != null
@@ -102,12 +105,12 @@ final class Presences {
                 };
     }
 
-    /** Somebody has gone, and with him all who were here through him. */
+    /** Removes all clients of a source that has gone. */
     void gone(Voice voice, long nowNs) {
         end(presence -> presence.voice == voice, nowNs);
     }
 
-    /** A peer has named a client: if it is his, it stays so long. */
+    /** Extends a client's lifetime, if the peer that reported it is its source. */
     void vouched(long client, Voice.Member by, long untilNs) {
         Presence presence = all.get(client);
         if (presence != null && presence.voice == by) {
@@ -115,7 +118,7 @@ final class Presences {
         }
     }
 
-    /** A departure is said once, and may be lost: whom his peer names no more is gone. */
+    /** Removes remote clients that their peer no longer reports. A departure is sent only once and may be lost. */
     void expire(long nowNs) {
         end(presence -> presence.voice instanceof Voice.Member && nowNs >= presence.vouchedUntilNs, nowNs);
     }
@@ -131,7 +134,7 @@ final class Presences {
         });
     }
 
-    /** Whether it is news. */
+    /** Stores a client's ephemeral update, and returns whether it is new. */
     boolean glimpse(long client, Voice by, Bytes glimpse) {
         Presence presence = all.get(client);
         if (presence == null || presence.voice != by || presence.json == null || presence.glimpse.equals(glimpse)) {
@@ -154,14 +157,14 @@ final class Presences {
         return !glimpsed.isEmpty();
     }
 
-    /** The clients of whom something is new, once. */
+    /** Returns and clears the clients whose state has changed. */
     List<Long> takeNews() {
         List<Long> taken = List.copyOf(news);
         news.clear();
         return taken;
     }
 
-    /** Those whose glimpses are new, once. */
+    /** Returns and clears the clients that have a new ephemeral update. */
     List<Long> takeGlimpsed() {
         List<Long> taken = glimpsed.stream().filter(all::containsKey).toList();
         glimpsed.clear();
@@ -199,7 +202,7 @@ final class Presences {
         return glimpses;
     }
 
-    /** Those who are here. */
+    /** Returns the clients that are present. */
     List<Long> present() {
         List<Long> present = new ArrayList<>();
         all.forEach((client, presence) -> {
@@ -210,7 +213,7 @@ final class Presences {
         return present;
     }
 
-    /** Those who are here through this peer: of them we tell the others. */
+    /** Returns the clients of this peer, which it reports to the other peers. */
     List<Long> ours() {
         return present().stream().filter(this::isOurs).toList();
     }

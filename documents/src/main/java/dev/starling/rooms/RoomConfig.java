@@ -3,13 +3,14 @@ package dev.starling.rooms;
 /**
  * The limits of a room.
  *
- * @param visitorsMax browsers that are here at once
- * @param documentBytesMax how long the document gets by what browsers write; a shelf keeps 16 MiB
- * @param clientsMax whose states are remembered, here and at other peers
- * @param clientsOfOneMax clients that one connection may speak for: tabs that share it
- * @param stateBytesMax the longest state, as JSON
- * @param glimpseBytesMax the longest glimpse
- * @param wordNs how often a peer with visitors says who they are; who is silent for two and a half times as long is gone, and so are they
+ * @param visitorsMax the number of browsers that may be connected at once
+ * @param documentBytesMax the encoded size to which browsers may grow the document
+ * @param clientsMax the number of local and remote clients whose state is stored
+ * @param clientsOfOneMax the number of clients, such as tabs, that may share one connection
+ * @param stateBytesMax the length of an awareness state, as JSON
+ * @param glimpseBytesMax the length of an ephemeral update
+ * @param wordNs the interval at which a peer reports its clients; after a silence of 2.5 intervals, the peer and its
+ *     clients count as gone
  */
 public record RoomConfig(
         int visitorsMax,
@@ -19,7 +20,7 @@ public record RoomConfig(
         int stateBytesMax,
         int glimpseBytesMax,
         long wordNs) {
-    /** For rooms of people. */
+    /** Limits that suit rooms of human users. */
     public static final RoomConfig DEFAULT = new RoomConfig(500, 16 << 20, 5_000, 8, 8 << 10, 64, 2_000_000_000L);
 
     public RoomConfig visitorsMax(int value) {

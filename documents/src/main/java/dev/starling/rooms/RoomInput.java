@@ -5,7 +5,7 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 import java.util.Optional;
 
-/** What happens to a room. */
+/** An input of {@link RoomMachine}. */
 public sealed interface RoomInput {
     /** A browser has connected. */
     record Entered(long visitor) implements RoomInput {}
@@ -16,36 +16,38 @@ public sealed interface RoomInput {
     /** A browser's connection has ended. */
     record Left(long visitor) implements RoomInput {}
 
-    /** This peer's application shows a state of its own, an object of JSON; nothing to leave. */
+    /** The local application sets its own state, a JSON object. An empty value removes it. */
     record Shown(Optional<String> state) implements RoomInput {}
 
-    /** Where browsers reach this peer, as {@code http://HOST:PORT}. */
+    /** Sets the URLs at which browsers reach this peer, as {@code http://HOST:PORT}. */
     record Doors(List<String> own) implements RoomInput {}
 
-    /** Doors of peers that would open the room for a browser that comes; browsers are told of them, other peers are not. */
+    /**
+     * Sets the URLs of peers that would open this room on request. They are sent to browsers, but not to other peers.
+     */
     record SpareDoors(List<String> others) implements RoomInput {}
 
-    /** Another peer that has the same room open has said something in it. */
+    /** A presence message has arrived from another peer of the room. */
     record Heard(PeerId from, Bytes word) implements RoomInput {}
 
-    /** Whether a neighbour takes glimpses from us on a stream of its own. */
+    /** A neighbour has opened or closed its direct stream for ephemeral updates. */
     record Near(PeerId neighbour, boolean takes) implements RoomInput {}
 
-    /** A neighbour has taken a message with glimpses. */
+    /** A neighbour has acknowledged ephemeral updates. */
     record Took(PeerId neighbour) implements RoomInput {}
 
-    /** A neighbour's glimpses have come on such a stream; empty when nothing more comes there. */
+    /** Ephemeral updates have arrived on a direct stream. Empty bytes mean that the stream has ended. */
     record Glimpsed(PeerId from, Bytes glimpses) implements RoomInput {}
 
-    /** The moment is over that {@link RoomOutput.Rest} has asked for. */
+    /** The delay that {@link RoomOutput.Rest} requested has passed. */
     record Rested() implements RoomInput {}
 
-    /** The words that were published have left. */
+    /** A published presence message has been sent. */
     record Published() implements RoomInput {}
 
-    /** Time has passed, or nothing else waits. */
+    /** The deadline has passed, or no other input is waiting. */
     record Tick() implements RoomInput {}
 
-    /** This peer leaves the room; the last input. */
+    /** This peer leaves the room. It is the last input. */
     record Closed() implements RoomInput {}
 }

@@ -28,30 +28,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One room at one peer: what a server of {@code y-websocket} is to browsers, and the presence of everybody, here and at other peers. The
- * document is shared with these by whoever runs the machine; it is read and written within {@link #handle} alone.
+ * The state machine of one room on one peer. It is a {@code y-websocket} server for browsers, and it tracks the
+ * presence of all local and remote clients. The caller replicates the document between peers. The machine accesses the
+ * document only within {@link #handle}.
  *
- * <p>What is new leaves with the next {@link RoomInput.Tick}, which is due at once: a world that has more inputs waiting hands those in
- * first, so that a busy room sends fewer and longer messages.
+ * <p>Changes are sent at the next {@link RoomInput.Tick}, which is due at once. A driver delivers its other waiting
+ * inputs first, so that a busy room sends fewer and longer messages.
  */
 public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     static final int SYNC = 0;
     static final int AWARENESS = 1;
     static final int QUERY = 3;
-    /** Beside {@code y-websocket}'s: a few bytes that are worth nothing soon, such as where a mouse is. */
+    /** An extension of {@code y-websocket}: a short ephemeral update, such as a cursor position. */
     static final int GLIMPSE = 64;
-    /** Where else the room can be entered. */
+    /** An extension: the URLs of the peers that serve this room. */
     static final int DOORS = 65;
-    /** A part of a long message. */
+    /** An extension: a fragment of a long message. */
     static final int PIECE = 66;
 
-    /** Whoever takes glimpses answers after so many messages. */
+    /** The number of ephemeral messages that a receiver acknowledges at once. */
     public static final int TAKEN_AT_ONCE = Taker.TAKEN_AT_ONCE;
 
     private static final int TRY_LATER = 1013;
     private static final int TOO_LONG = 4413;
     private static final int WORD_BYTES_MAX = 32 << 10;
-    /** In larger rooms a newcomer learns of the others by their regular words. */
+    /** In larger rooms, a new peer learns of the others only from their periodic messages. */
     private static final int ANSWERING_MEMBERS_MAX = 50;
 
     private static final int MEMBERS_MAX = 2_000;
@@ -78,10 +79,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private final Set<Long> untold = new LinkedHashSet<>();
     private int publishing;
     private boolean resting;
-    /** Whether what a browser has written may free what others wrote and had to wait: then he lacks that. */
+    /**
+     * Whether the browser's update that is being applied may release pending updates of other clients, which that
+     * browser also needs.
+     */
     private boolean releasing;
 
-    /** A room that nobody has entered yet; changes of the document that others make reach its visitors from now on. */
+    /** Creates an empty room. From now on, it forwards all changes of the document to its browsers. */
     public RoomMachine(Document document, RoomConfig config) {
         this.document = document;
         this.config = config;
@@ -94,7 +98,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         });
     }
 
-    /** What everybody in the room shows, as JSON, by client. */
+    /** Returns the state of every client in the room as JSON, by client id. */
     public SortedMap<Long, String> shown() {
         SortedMap<Long, String> shown = new TreeMap<>();
         for (ClientState state : presences.states(presences.present())) {
@@ -103,19 +107,20 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         return shown;
     }
 
-    /** Browsers that are connected here. */
+    /** Returns the number of connected browsers. */
     public int visitors() {
         return visitors.size();
     }
 
     /**
-     * Whether a page comes from another peer of the room, or from one that was here: it stays when its peer goes, and comes to us.
+     * Returns whether an origin belongs to a current or former peer of the room. A page outlives the peer that served
+     * it and may then connect here.
      */
     public boolean wasDoor(String origin) {
         return doorsSeen.stream().anyMatch(door -> Door.isFrom(door, origin));
     }
 
-    /** Where browsers can enter the room: here first, then at others. */
+    /** Returns the URLs at which browsers can join the room, starting with this peer's. */
     public List<String> doors() {
         Set<String> all = new LinkedHashSet<>(doors);
         members.values().forEach(member -> all.addAll(member.doors));
@@ -224,14 +229,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
                 case DOORS -> wantsDoors(from, env);
                 case PIECE -> from.takesPieces = true;
-                // Auth, with which only servers have something to say, and what nobody knows.
+                // This is an unknown type, or an auth message, which only servers send.
                 default -> refuse(RoomRefusal.MALFORMED, env);
             }
         } catch (DocumentFull full) {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
             dismiss(from, TOO_LONG, "the document is full: " + full.getMessage(), env);
         } catch (MalformedUpdate wrong) {
-            // The connection stays, as with y-websocket's own server: what came before the mistake counts.
+            // As with y-websocket's own server, the connection stays open and the part before the error applies.
             refuse(RoomRefusal.MALFORMED, env);
         }
     }
@@ -241,7 +246,11 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         from.answered |= writes;
         if (writes && !limit.takes(message)) {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
-            dismiss(from, TOO_LONG, "the document has its full length of " + config.documentBytesMax() + " bytes", env);
+            dismiss(
+                    from,
+                    TOO_LONG,
+                    "the document has reached its size limit of " + config.documentBytesMax() + " bytes",
+                    env);
             return;
         }
         releasing = document.isWaiting();
@@ -253,7 +262,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    /** A browser tells of itself, and repeats what it has heard of others. */
+    /** Handles an awareness update, in which a browser sends its own state and echoes those of others. */
     private void shows(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
         for (ClientState state : ClientState.read(in)) {
             boolean first = !from.clients.contains(state.client());
@@ -277,7 +286,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         void say(ClientState gone);
     }
 
-    /** Who is said to have left, and has not, says so himself with a newer word: thus he has to hear of it. */
+    /**
+     * Acts on the result of an update. A client that was wrongly removed is notified, so that it announces itself with
+     * a higher clock.
+     */
     private void answer(Presences.Taken taken, long client, Env<? super RoomOutput> env, Contradiction contradiction) {
         switch (taken) {
             case NEWS, KNOWN -> {}
@@ -306,7 +318,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
             long client = from.clients.iterator().next();
             if (presences.glimpse(client, from, glimpse)) {
-                // At once: they gather for their browsers themselves.
+                // This is sent at once, because the neighbours batch updates for their own browsers.
                 tellNeighbours(List.of(client), env);
             }
         }
@@ -317,7 +329,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         send(from, RoomMessages.doors(doors()), env);
     }
 
-    // ---- this peer's application
+    // ---- the local application
 
     private void show(@Nullable String json, Env<? super RoomOutput> env) {
         long client = document.client();
@@ -338,7 +350,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         Member member = members.get(from);
         if (member == null) {
             if (members.size() < ANSWERING_MEMBERS_MAX) {
-                // Whoever has only come learns at once who is here.
+                // A new peer learns of the local clients at once.
                 greeting = true;
                 wordNs = env.nowNs();
             }
@@ -382,7 +394,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void glimpsed(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
         Member member = members.get(from);
-        // Who has said no word yet may not know the room's secret; what he shows comes again soon.
+        // A peer that has sent no presence message may not know the room's secret. Its updates are repeated soon.
         if (member != null) {
             member.beside = !encoded.isEmpty();
             try {
@@ -401,7 +413,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         });
     }
 
-    /** Others take somebody for gone who is here. */
+    /** Handles a remote claim that a local client has left. */
     private void contradicted(ClientState gone, Env<? super RoomOutput> env) {
         ClientState known = presences.state(gone.client());
         if (known.json() == null || gone.clock() < known.clock()) {
@@ -431,7 +443,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             }
         });
         if (now >= renewalNs) {
-            // Browsers take whoever says nothing for 30 seconds for gone.
+            // Browsers remove a client that is silent for 30 seconds.
             show(presences.state(document.client()).json(), env);
         }
         settle(env);
@@ -444,7 +456,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             if (somebody || greeting) {
                 publish(presences.states(ours), allNear() ? Map.of() : presences.glimpses(ours), env);
             }
-            // A glimpse that has overtaken the first word of its client was not taken.
+            // This repeats ephemeral updates that were ignored because they overtook their client's first state.
             tellNeighbours(ours, env);
             Delivery.alive(visitors.values(), env);
             greeting = false;
@@ -452,17 +464,17 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    /** Tells everybody what is new. */
+    /** Sends all pending changes to browsers and peers. */
     private void settle(Env<? super RoomOutput> env) {
         for (Edit edit : edits) {
-            // Each has its own already.
+            // The author of an update already has it.
             Bytes update = RoomMessages.message(SYNC, SyncMessages.update(edit.update));
             send(visitors.values(), visitor -> visitor != edit.origin, update, env);
         }
         edits.clear();
         List<Long> news = presences.takeNews();
         if (!news.isEmpty()) {
-            // Also to those of whom it tells: y-websocket takes a connection on which nothing comes for dead.
+            // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
             send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(news)), env);
             env.out(new RoomOutput.Changed());
         }
@@ -513,12 +525,18 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    /** Whether everybody gets our glimpses without the topic, where each is signed, checked and passed on by all. */
+    /**
+     * Returns whether all peers receive ephemeral updates directly. In the topic, every peer would verify and forward
+     * each one.
+     */
     private boolean allNear() {
         return neighbours.keySet().containsAll(members.keySet());
     }
 
-    /** States at once; glimpses as soon as the words before have left, so that a slow network carries the latest alone. */
+    /**
+     * Publishes states at once, but ephemeral updates only after the previous message has been sent. A slow network
+     * then carries only the latest ones.
+     */
     private void tellPeers(List<Long> news, Env<? super RoomOutput> env) {
         if (!news.isEmpty() || (!untold.isEmpty() && publishing <= 0)) {
             Map<Long, Bytes> latest = presences.glimpses(untold);
@@ -527,7 +545,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    /** In as many words as it takes: each has room in a message of a topic. */
+    /** Publishes states in as many messages as the topic's size limit requires. */
     private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
         boolean somebody = !doors.isEmpty() || !presences.ours().isEmpty() || !states.isEmpty();
         long silenceMs = somebody ? config.wordNs() * 5 / 2 / 1_000_000 : 0;

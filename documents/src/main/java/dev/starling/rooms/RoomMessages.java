@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes of what a room says to a browser. */
+/** Encodes the messages that a room sends to browsers. */
 final class RoomMessages {
     private RoomMessages() {}
 

@@ -4,26 +4,35 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import java.util.List;
 
-/** What a room wants to be done. */
+/** An output of {@link RoomMachine}. */
 public sealed interface RoomOutput {
-    /** A binary message for browsers. */
+    /** Sends a binary message to browsers. */
     record Send(List<Long> to, Bytes message) implements RoomOutput {}
 
-    /** A browser's connection is to be closed; it has left already. From 4400 to 4499 {@code y-websocket} does not come again. */
+    /**
+     * Closes the connection of a browser, which the room has already removed. {@code y-websocket} does not reconnect
+     * after a code from 4400 to 4499.
+     */
     record Dismiss(long visitor, int code, String why) implements RoomOutput {}
 
-    /** A word for all other peers that have the room open. When it has left, {@link RoomInput.Published} is due. */
+    /**
+     * Publishes a presence message to all other peers of the room. The driver responds with {@link RoomInput.Published}
+     * when it has been sent.
+     */
     record Publish(Bytes word) implements RoomOutput {}
 
-    /** Glimpses for a neighbour that takes them. When it has got them, {@link RoomInput.Took} is due. */
+    /** Sends ephemeral updates to a neighbour. The driver passes its acknowledgement as {@link RoomInput.Took}. */
     record Glimpse(PeerId neighbour, Bytes glimpses) implements RoomOutput {}
 
-    /** Glimpses have left. In a moment, {@link RoomInput.Rested}, those that come meanwhile leave together. */
+    /**
+     * Requests a {@link RoomInput.Rested} after a short delay. Ephemeral updates that arrive meanwhile are sent
+     * together.
+     */
     record Rest() implements RoomOutput {}
 
-    /** Who is here, or what they show, is other than before. */
+    /** Signals that a client has joined, left or changed its state. */
     record Changed() implements RoomOutput {}
 
-    /** Something was not taken. */
+    /** Reports a rejected message or client. */
     record Refused(RoomRefusal why) implements RoomOutput {}
 }

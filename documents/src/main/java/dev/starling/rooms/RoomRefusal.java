@@ -2,26 +2,26 @@ package dev.starling.rooms;
 
 import java.util.Locale;
 
-/** Why something was not taken. */
+/** The reason for which a room or the signalling server rejects a message or a client. */
 public enum RoomRefusal {
-    /** No message of the protocol, or one that nobody needs. */
+    /** The message is invalid, or its type is not supported. */
     MALFORMED,
-    /** Another room, or another password, than are let in. */
+    /** The room name or the password is not accepted. */
     FORBIDDEN,
-    /** The room has as many visitors as it may. */
+    /** The room has reached its limit of browsers or peers. */
     FULL,
-    /** The document is as long as it may be. */
+    /** The document has reached its size limit. */
     DOCUMENT_TOO_LONG,
-    /** A state or a glimpse is longer than is passed on. */
+    /** An awareness state or an ephemeral update is too long. */
     STATE_TOO_LONG,
-    /** More clients by one connection, or more rooms by one browser, than are taken. */
+    /** A connection has too many clients, or a browser has too many rooms. */
     TOO_MANY,
-    /** Somebody takes less than he is sent, and too much waits for him. */
+    /** A browser reads too slowly, and its send queue is full. */
     TOO_SLOW,
-    /** Something about a client that is somebody else's. */
+    /** The update concerns a client that belongs to another source. */
     NOT_THEIRS;
 
-    /** As counters have it. */
+    /** Returns the name that counters use. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -10,29 +10,36 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where browsers with {@code y-webrtc} find each other: they subscribe to rooms and publish what the others need to connect with them.
- * Nothing of it is understood. Only what a browser says first is
- * kept: by it the others learn that it is here, and it says so once.
+ * The signalling server of {@code y-webrtc}, as a state machine. Browsers subscribe to rooms and publish the messages
+ * that set up their connections. The server does not interpret them. It stores only each browser's first message,
+ * because a browser announces itself only once.
  */
 public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
     private static final int FIRST_CHARS_MAX = 1024;
     private static final int ROOM_CHARS_MAX = 512;
     private static final int ROOMS_OF_ONE_MAX = 32;
-    /** What two browsers tell each other of their addresses and codecs is some thousand; as bytes it fits into a message of a topic. */
+    /**
+     * A session description has a few thousand characters. With this limit, the encoded text fits into one topic
+     * message.
+     */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
     private static final String PONG = "{\"type\":\"pong\"}";
 
     private final int roomsMax;
-    /** What each who is in a room has said first; empty before that. */
+    /** The first message of each browser, by room. It is empty until the browser has published. */
     private final Map<String, Map<Long, String>> rooms = new LinkedHashMap<>();
 
-    /** @param roomsMax rooms that somebody is in, of all browsers together */
+    /**
+     * Creates a server.
+     *
+     * @param roomsMax the maximum number of occupied rooms
+     */
     public SignalMachine(int roomsMax) {
         this.roomsMax = roomsMax;
     }
 
-    /** Rooms that somebody is in. */
+    /** Returns the number of occupied rooms. */
     public int rooms() {
         return rooms.size();
     }
@@ -102,7 +109,8 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
         long entered =
                 rooms.values().stream().filter(in -> in.containsKey(visitor)).count();
         Map<Long, String> present = rooms.get(room);
-        // Half of all are for those who have none yet: a few who want many do not keep the others out.
+        // Half of the rooms are reserved for browsers that have none yet, so that a few browsers cannot occupy all of
+        // them.
         int most = entered == 0 ? roomsMax : roomsMax / 2;
         if (room.length() > ROOM_CHARS_MAX
                 || entered >= ROOMS_OF_ONE_MAX
@@ -126,7 +134,7 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
         }
     }
 
-    /** To all who are in the room, also to whoever has said it, with their number. */
+    /** Sends a message to all browsers in the room, including its author, with their number in the field "clients". */
     private void spread(String room, Map<?, ?> message, Env<? super SignalOutput> env) {
         Map<Long, String> present = rooms.get(room);
         if (present != null) {

@@ -2,17 +2,17 @@ package dev.starling.rooms;
 
 import java.util.List;
 
-/** What the place where browsers find each other wants to be done. */
+/** An output of {@link SignalMachine}. */
 public sealed interface SignalOutput {
-    /** A text for browsers. */
+    /** Sends a text message to browsers. */
     record Send(List<Long> to, String text) implements SignalOutput {}
 
-    /** A text for those who are in a room at other peers. */
+    /** Publishes a text message to the room's browsers on other peers. */
     record Publish(String room, String text) implements SignalOutput {}
 
-    /** The first browser has come into a room, or the last has left it. */
+    /** Signals that the first browser has joined a room, or that the last one has left it. */
     record Wanted(String room, boolean wanted) implements SignalOutput {}
 
-    /** Something was not taken. */
+    /** Reports a rejected message. */
     record Refused(RoomRefusal why) implements SignalOutput {}
 }

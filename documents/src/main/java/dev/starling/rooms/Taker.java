@@ -6,15 +6,18 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Somebody who takes glimpses: a few messages at once, so that whoever is slow gets the latest, and not all that were. */
+/**
+ * Credit-based flow control for one receiver of ephemeral updates. Only a few messages are in flight, so a slow
+ * receiver gets the latest updates and skips the others.
+ */
 final class Taker {
-    /** The way there and back may be long. */
+    /** The number of messages in flight, which must cover a long round trip. */
     private static final int CREDIT = 6;
-    /** So many messages are answered together: an answer costs as much as what it answers. */
+    /** The number of messages per acknowledgement. An acknowledgement costs as much as a message. */
     static final int TAKEN_AT_ONCE = 3;
 
     private int credit = CREDIT;
-    /** Those of whom he has not got the latest. */
+    /** The clients whose latest update the receiver lacks. */
     private final Set<Long> owed = new LinkedHashSet<>();
 
     void owe(Collection<Long> clients) {
@@ -25,7 +28,7 @@ final class Taker {
         credit = Math.min(CREDIT, credit + TAKEN_AT_ONCE);
     }
 
-    /** What leaves now, without what is his own. */
+    /** Returns the updates to send now, without those of the receiver's own clients. */
     Map<Long, Bytes> next(Presences presences, Set<Long> own) {
         if (credit == 0 || owed.isEmpty()) {
             return Map.of();

@@ -6,27 +6,31 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Through whom a client is here: only he says something about it. */
+/** The source through which a client is in a room. Only that source may update the client's state. */
 sealed interface Voice {
-    /** This peer's application. */
+    /** The local application. */
     enum Own implements Voice {
         APPLICATION
     }
 
-    /** A browser that is connected with this peer. */
+    /** A browser that is connected to this peer. */
     final class Visitor implements Voice {
         final long number;
         final Set<Long> clients = new LinkedHashSet<>();
-        /** Whether it has answered our first message: from then on what it says of clients may be an echo of ours. */
+        /**
+         * Whether the browser has responded to the first message. From then on, its awareness updates may be echoes.
+         */
         boolean answered;
 
-        /** Whether it is told where else the room can be entered. */
+        /** Whether the browser receives the URLs of the room's peers. */
         boolean wantsDoors;
 
-        /** Whether it gets long messages in pieces. */
+        /** Whether the browser receives long messages in fragments. */
         boolean takesPieces;
 
-        /** Once it has said that it takes glimpses, which {@code y-websocket} does not know. */
+        /**
+         * Present once the browser has requested ephemeral updates, which plain {@code y-websocket} clients never do.
+         */
         @Nullable
         Taker taker;
 
@@ -35,12 +39,14 @@ sealed interface Voice {
         }
     }
 
-    /** Another peer. */
+    /** A remote peer. */
     final class Member implements Voice {
         final PeerId peer;
         List<String> doors = List.of();
         long silentFromNs;
-        /** Whether its glimpses come to us without the topic, which is slower: what comes there is older. */
+        /**
+         * Whether its ephemeral updates arrive on a direct stream. Those in the topic are then older, and are ignored.
+         */
         boolean beside;
 
         Member(PeerId peer) {

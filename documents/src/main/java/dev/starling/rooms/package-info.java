@@ -1,14 +1,13 @@
 /**
- * Rooms that browsers enter: what a server of {@code y-websocket} and one of {@code y-webrtc}'s signalling do, without a socket. See
- * docs/protocol/rooms.md.
+ * The servers of {@code y-websocket} and of {@code y-webrtc}'s signalling, as state machines.
  *
- * <pre>
- *   browser ── messages ──► {@link dev.starling.rooms.RoomMachine} ◄── words ──► the same room at other peers
- *                             │
- *                             └─ {@link dev.starling.document.Document}, shared with other peers by somebody else
+ * <p>{@link dev.starling.rooms.RoomMachine} synchronizes a {@link dev.starling.document.Document} with browsers, and
+ * exchanges their awareness states with the same room on other peers. The caller replicates the document itself.
+ * {@link dev.starling.rooms.SignalMachine} forwards the JSON messages with which browsers set up WebRTC connections.
  *
- *   browser ── JSON ──► {@link dev.starling.rooms.SignalMachine} ── JSON ──► browsers that want to meet it over WebRTC
- * </pre>
+ * <p>In this package, a <i>visitor</i> is a connected browser, a <i>door</i> is the URL of a peer's web server, a
+ * <i>word</i> is a presence message between peers, and a <i>glimpse</i> is an ephemeral update such as a cursor
+ * position. See docs/protocol/rooms.md.
  */
 @NullMarked
 package dev.starling.rooms;

@@ -122,7 +122,7 @@ class DocumentTest {
         exchange();
         assertThat(ann.array("tasks").size()).isZero();
         assertThat(ann.array("tasks").toPlain()).isEqualTo(ben.array("tasks").toPlain());
-        assertThatThrownBy(() -> ben.array("tasks").push(task)).hasMessageContaining("part of a document already");
+        assertThatThrownBy(() -> ben.array("tasks").push(task)).hasMessageContaining("already part of a document");
     }
 
     @Test

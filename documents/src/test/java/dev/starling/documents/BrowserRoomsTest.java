@@ -318,7 +318,7 @@ class BrowserRoomsTest {
         Documents.on(second).onProblem(said::add);
         BrowserRooms rooms = BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10));
         leaveText(rooms, "b\033", "second");
-        assertThat(said).singleElement().asString().contains("\"b?\" is not kept on disk");
+        assertThat(said).singleElement().asString().contains("\"b?\" is no longer stored on disk");
         rooms.keep("ours", "");
         leaveText(rooms, "ours", "third");
         Peer third = world.restart(world.crash(second));
@@ -341,7 +341,7 @@ class BrowserRoomsTest {
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
         leaveText(BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10)), "b", "third");
-        assertThat(said).singleElement().asString().contains("30 days is removed");
+        assertThat(said).singleElement().asString().contains("30 days was removed");
         Peer third = world.restart(world.crash(second));
         assertThat(List.of(kept(third, "ours"), kept(third, "a"), kept(third, "b")))
                 .containsExactly("first", "", "third");

@@ -209,7 +209,7 @@ class DocumentsTest {
         write(ann, "x".repeat(50_000));
         assertThat(ann.share(SOON)).isFalse();
         assertThat(ben.share(SOON)).isFalse();
-        assertThat(said).singleElement().asString().contains("changes of others are refused");
+        assertThat(said).singleElement().asString().contains("remote changes are refused");
         ben.edit(open -> open.weightMax(1 << 20));
         assertThat(ann.share(SOON)).isTrue();
         assertThat(text(ben)).hasSize(50_000);

@@ -2,11 +2,14 @@ package dev.starling.transfer;
 
 import java.time.Duration;
 
-/** A pipe that is a connection of its own, so that nobody else notices when the other side has vanished. */
+/** A pipe that is a connection of its own, so it must detect a vanished peer itself. */
 interface Carrier extends Pipe {
-    /** Whoever waits longer for a byte from now on fails with TIMEOUT. */
+    /** Sets the read timeout. A read that waits longer for a byte fails with {@code TIMEOUT}. */
     void patience(Duration each);
 
-    /** Writes these bytes so often, never inside what one call writes, unless something is waiting to leave. */
+    /**
+     * Writes the given keep-alive bytes at this interval, unless other data is waiting. They never interrupt the data
+     * of one write.
+     */
     void signOfLife(byte[] sign, Duration every);
 }

@@ -2,9 +2,12 @@ package dev.starling.transfer;
 
 import java.util.Optional;
 
-/** What somebody gives. Read from several threads. */
+/**
+ * The files that a sender offers, read as one concatenated sequence of bytes. An implementation must be thread-safe,
+ * and its methods may block on the disk.
+ */
 public interface Contents extends AutoCloseable {
-    /** What there is; the same each time. */
+    /** Returns the list of files and folders, which never changes. */
     Listing listing();
 
     /** Returns the nine permission bits of the listing's folder, or 0 if they are unknown. */
@@ -13,16 +16,16 @@ public interface Contents extends AutoCloseable {
     }
 
     /**
-     * Reads from the row of all files.
+     * Reads exactly {@code length} bytes, starting at a byte position in the concatenation of all files.
      *
-     * @throws dev.starling.peer.PeerException with STORAGE where that cannot be read, or is shorter than it was
+     * @throws dev.starling.peer.PeerException with {@code STORAGE} if a file cannot be read or has become shorter
      */
     void read(long position, byte[] into, int offset, int length);
 
-    /** What has changed since it was listed, for people. */
+    /** Returns a human-readable description of a change since the listing was made, or empty if nothing has changed. */
     Optional<String> changed();
 
-    /** The same of one file, where that can be told by itself. */
+    /** Like {@link #changed()}, for one file. The default implementation checks all files. */
     default Optional<String> changed(Listing.Entry entry) {
         return changed();
     }

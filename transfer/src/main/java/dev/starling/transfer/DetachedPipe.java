@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A plain link that has left its loop: bytes go between disk and socket on one thread, and so stay in one core's cache. */
+/**
+ * A pipe over a socket that was detached from its event loop. One thread moves the bytes between disk and socket, so
+ * they stay in one core's cache.
+ */
 final class DetachedPipe implements Carrier {
     private static final Duration LINGERS = Duration.ofSeconds(5);
     private static final int LAST_READS = 3;
@@ -22,7 +25,11 @@ final class DetachedPipe implements Carrier {
     private final Pending<Boolean> over;
     private volatile Duration patience = MessageQueue.FOREVER;
 
-    /** @param before has what came while the link was on its loop, and ends it */
+    /**
+     * Creates a pipe.
+     *
+     * @param before the pipe that holds the data received before detaching, and that closes the link
+     */
     DetachedPipe(ProtocolHost host, PlainPipe before, DetachedLink link) {
         this.host = host;
         this.before = before;
@@ -37,7 +44,7 @@ final class DetachedPipe implements Carrier {
 
     @Override
     public void signOfLife(byte[] sign, Duration every) {
-        host.apart("signs of life", () -> {
+        host.apart("keep-alive", () -> {
             try {
                 while (over.await(every).isEmpty()) {
                     if (writing.tryLock()) {
@@ -49,7 +56,7 @@ final class DetachedPipe implements Carrier {
                     }
                 }
             } catch (PeerException gone) {
-                // The thread that reads learns that, too.
+                // The reading thread reports this failure.
             }
         });
     }
@@ -77,15 +84,15 @@ final class DetachedPipe implements Carrier {
         }
     }
 
-    /** Until the other side has ended, too: what a socket has not got across when it is given up is lost. */
+    /** Waits until the other side has closed too, because closing the socket earlier could discard unsent data. */
     private void linger() {
         byte[] unwanted = new byte[UNWANTED_BYTES];
         try {
             for (int reads = 0; reads < LAST_READS && link.read(unwanted, 0, unwanted.length, LINGERS) >= 0; reads++) {
-                // Signs of life.
+                // These are keep-alives, which are discarded.
             }
         } catch (PeerException gone) {
-            // That is an end, too.
+            // A failure also ends the connection.
         }
         before.abort();
     }

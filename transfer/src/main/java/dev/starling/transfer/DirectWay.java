@@ -6,16 +6,21 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A stream stays on the connection where it was opened, so a file waits until its two ends have got through their routers. */
+/**
+ * Waits for hole punching before a transfer starts, because a stream stays on the connection on which it was opened.
+ */
 final class DirectWay {
-    /** Enough to find the port of a symmetric NAT. */
+    /** The usual timeout, which suffices to find the port of a symmetric NAT. */
     static final Duration WITHIN = Duration.ofSeconds(6);
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
     private DirectWay() {}
 
-    /** The connection itself, or the direct one that follows a relayed one; empty where none does. */
+    /**
+     * Returns the connection if it is direct, and otherwise waits for a direct one. The result is empty after the
+     * timeout.
+     */
     static Optional<Connection> after(Peer peer, Connection first, Duration within) {
         Optional<Connection> direct = first.relayed() ? Optional.empty() : Optional.of(first);
         for (long left = within.dividedBy(LOOK_EVERY); direct.isEmpty() && left > 0; left--) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Pieces between those who get the same. Whoever knows the transfer's id, which its sender draws at random, may ask. */
+/**
+ * Exchanges pieces between the receivers of one transfer. Any peer that knows the transfer's id, which the sender
+ * chooses at random, may request pieces.
+ */
 final class Fellows {
     static final String PROTOCOL = "/starling/transfer/piece/1.0.0";
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
@@ -24,7 +27,7 @@ final class Fellows {
     private final Peer peer;
     private final Map<Bytes, Held> held = new ConcurrentHashMap<>();
 
-    /** What is there of one transfer. */
+    /** The pieces of one transfer that this peer has. */
     record Held(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
         boolean add(int piece) {
             synchronized (pieces) {
@@ -55,7 +58,7 @@ final class Fellows {
         held.remove(id);
     }
 
-    /** Serves one stream of a fellow: id and number of each piece that is wanted. */
+    /** Serves one stream of another receiver. Each request has the transfer's id and a piece number. */
     void serve(Stream stream) {
         while (true) {
             byte[] first = new byte[1];
@@ -79,14 +82,14 @@ final class Fellows {
         }
     }
 
-    /** Gets a piece from a fellow; whether it is right is for the caller to see. */
+    /** Downloads a piece from another receiver. The caller verifies it. */
     byte[] fetch(ThisMachine machine, PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
         List<Multiaddr> whole = addresses.stream()
                 .map(address ->
                         address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
                 .toList();
         if (whole.isEmpty()) {
-            throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has told no address");
+            throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has announced no address");
         }
         Connection first = machine.connect(ProtocolHost.of(peer), from, whole, CONNECTED_WITHIN);
         Connection connection = DirectWay.after(peer, first, DirectWay.WITHIN)

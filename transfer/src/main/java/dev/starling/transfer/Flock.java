@@ -17,20 +17,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who get the same at the same time, and who has which piece. The giver gives each piece once as long as that will do: whoever has it passes it on to
- * the others. Safe to use from any thread.
+ * Decides which receiver gets which piece from where. The sender uploads each piece only once if possible, and the
+ * receivers pass it on to each other. This class is thread-safe.
  */
 final class Flock {
-    /** How many pieces somebody fetches from others at once, and gives to them. */
+    /**
+     * The number of pieces that a receiver downloads from other receivers at once. The next constant limits its
+     * uploads.
+     */
     private static final int FETCHING_MAX = 4;
 
     private static final int GIVING_MAX = 4;
-    /** Whoever has waited so long for others gets a piece from the giver; one after another, while those whom he has asked give none. */
+    /**
+     * A receiver that has waited this long for other receivers gets a piece from the sender. This repeats as long as
+     * its requests stay unanswered.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** So long at most somebody who has everything stays for others, who would else get from the giver what he alone has. */
+    /** The longest time that a complete receiver stays to upload pieces that only it has. */
     private static final Duration STAYS = Duration.ofSeconds(10);
-    /** While more are expected, he stays so long after the last has come: those who come together are let in one by one. */
+    /**
+     * While more receivers are expected, a complete one stays this long after the last has joined. Receivers that start
+     * together are admitted one at a time.
+     */
     private static final Duration NEXT_COMES = Duration.ofSeconds(3);
 
     private final ProtocolHost host;
@@ -40,25 +49,28 @@ final class Flock {
     private long joinedNs;
     private final List<Member> members = new ArrayList<>();
 
-    /** One who gets it. Guarded by the flock. */
+    /** A receiver. The scheduler's monitor guards its fields. */
     static final class Member {
         final Optional<PeerId> peer;
         final List<Multiaddr> addresses;
         private final BitSet has = new BitSet();
-        /** On their way from the giver. */
+        /** The pieces in flight from the sender. */
         private final BitSet coming = new BitSet();
-        /** On their way from others. */
+        /** The pieces in flight from other receivers. */
         private final Map<Integer, Member> fetching = new HashMap<>();
 
-        /** Asked of others in vain: each further one who is tried may take as long. */
+        /**
+         * The pieces that another receiver failed to deliver. The sender uploads them, because each further attempt
+         * could take as long.
+         */
         private final BitSet missed = new BitSet();
 
         private final Set<Member> unreachable = new HashSet<>();
         private int giving;
-        /** Since when it has everything. */
+        /** The time at which the receiver became complete. */
         private long completeNs = Env.NEVER;
 
-        /** Since when it waits for others, and has got nothing of them. */
+        /** The time since which the receiver has waited for other receivers without progress. */
         private long hungryNs = Env.NEVER;
 
         private @Nullable Pending<Boolean> waiting;
@@ -77,29 +89,33 @@ final class Flock {
         }
     }
 
-    /** What is to be done next for one member. */
+    /** The next action for one receiver. */
     sealed interface Step {
-        /** Give it a piece. */
+        /** Upload a piece to the receiver. */
         record Give(int piece) implements Step {}
 
-        /** Tell it who has a piece. */
+        /** Direct the receiver to another receiver that has a piece. */
         record Fetch(int piece, Member from) implements Step {}
 
-        /** It has everything. */
+        /** The receiver has all pieces. */
         record Complete() implements Step {}
 
-        /** It has left. */
+        /** The receiver has left. */
         record Gone() implements Step {}
     }
 
-    /** @param receivers how many are expected */
+    /**
+     * Creates a scheduler.
+     *
+     * @param receivers the number of expected receivers
+     */
     Flock(ProtocolHost host, int pieces, int receivers) {
         this.receivers = receivers;
         this.host = host;
         this.pieces = pieces;
     }
 
-    /** Somebody comes, with what he has from an earlier attempt. */
+    /** Adds a receiver, with the pieces that it has from an earlier attempt. */
     synchronized Member join(Optional<PeerId> peer, List<Multiaddr> addresses, BitSet has) {
         Member member = new Member(peer, addresses);
         member.has.or(has);
@@ -129,12 +145,12 @@ final class Flock {
         return members.size();
     }
 
-    /** How many pieces a member has. */
+    /** Returns the number of pieces that a receiver has. */
     synchronized int has(Member member) {
         return member.has.cardinality();
     }
 
-    /** A member has got a piece, wherever from. */
+    /** Records that a receiver has got a piece from any source. */
     void got(Member member, int piece) {
         synchronized (this) {
             if (piece < 0 || piece >= pieces) {
@@ -149,7 +165,7 @@ final class Flock {
         wake();
     }
 
-    /** A member could not get a piece from somebody else. */
+    /** Records that a receiver could not get a piece from another receiver. */
     void missed(Member member, int piece, PeerId from) {
         synchronized (this) {
             if (!member.fetching.containsKey(piece)) {
@@ -185,7 +201,7 @@ final class Flock {
         waiting.forEach(one -> one.complete(true));
     }
 
-    /** Waits until there is something to do for a member. */
+    /** Blocks until there is an action for a receiver. */
     Step next(Member member) {
         while (true) {
             Pending<Boolean> change;
@@ -209,7 +225,7 @@ final class Flock {
             if (isNeeded(member)) {
                 return null;
             }
-            // Nobody is sent to him from now on.
+            // No other receiver is directed to it from now on.
             members.remove(member);
             completed++;
             return new Step.Complete();
@@ -225,8 +241,7 @@ final class Flock {
                 return step;
             }
         }
-        // Buffers on the way take several pieces: the first would have all of a small file coming, and the others
-        // nothing.
+        // Network buffers hold several pieces. Without this limit, all of a small file would go to the first receiver.
         if (member.coming.cardinality() >= Math.max(1, pieces / receivers)) {
             return null;
         }
@@ -242,7 +257,7 @@ final class Flock {
                 return give(member, piece);
             }
         }
-        // While his own pieces are on their way, it is not others that he waits for.
+        // A receiver with pieces in flight from the sender is not waiting for other receivers.
         if (!member.coming.isEmpty()) {
             return null;
         }
@@ -250,7 +265,7 @@ final class Flock {
         member.hungryNs = Math.min(member.hungryNs, nowNs);
         if (nowNs - member.hungryNs >= PATIENCE.toNanos()) {
             if (member.fetching.isEmpty()) {
-                // Nobody has failed him: they are busy, or have nothing yet.
+                // No request has failed. The other receivers are busy or have nothing yet.
                 member.hungryNs = Env.NEVER;
             }
             for (int piece = member.has.nextClearBit(0); piece < pieces; piece = member.has.nextClearBit(piece + 1)) {
@@ -262,7 +277,10 @@ final class Flock {
         return null;
     }
 
-    /** Whether somebody who has everything is giving, or has what others will want and nobody else has. */
+    /**
+     * Returns whether a complete receiver should stay: it is uploading, or it has pieces that others need and no other
+     * receiver has.
+     */
     private boolean isNeeded(Member member) {
         long nowNs = host.home().nowNs();
         member.completeNs = Math.min(member.completeNs, nowNs);

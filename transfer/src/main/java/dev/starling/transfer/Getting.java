@@ -19,30 +19,36 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Something that somebody gives by a code: first {@link #offered}, then {@link #take} or {@link #refuse}. For one thread, but for {@link #progress} and {@link #close}. */
+/**
+ * An incoming transfer. Call {@link #offered()} first, and then {@link #take(Store)} or {@link #refuse}. Use it from
+ * one thread; only {@link #progress} and {@link #close} are thread-safe.
+ */
 public final class Getting implements AutoCloseable {
-    /** As between the addresses of one name (RFC 8305 §5), and some more for the greetings. */
+    /** The head start of the TCP connection over libp2p: the delay of RFC 8305 §5, plus time for the handshake. */
     private static final Duration HEAD_START = Duration.ofMillis(400);
 
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
-    /** A busy computer takes so long. */
+    /** The timeout of the first libp2p dial. A busy computer can need this long. */
     private static final Duration IN_THE_END = Duration.ofSeconds(30);
 
     private static final Duration PLAINLY_WITHIN = Duration.ofSeconds(60);
-    /** So often somebody who was reached once is tried again, each time after a while. */
+    /** The maximum number of reconnection attempts to a sender that was reached once. */
     private static final int ATTEMPTS = 15;
 
-    /** So often in a row the code is used again though not one piece has come. */
+    /** The maximum number of consecutive meetings by the code that bring no new piece. */
     private static final int FRUITLESS_MAX = 2;
-    /** Two who wait for the same sender meet each other again and again, ever less often. */
+    /** The maximum backoff in seconds. Two receivers that wait for the same sender keep meeting each other. */
     private static final long ASIDE_S_MAX = 16;
 
-    /** How long a new stream is attempted before the code is used again. After a stream, both sides may need to reconnect to their relay. */
+    /**
+     * The time for which a new stream is attempted before the code is used again. After a stream, both sides may need
+     * to reconnect to their relay.
+     */
     private static final Duration SOUGHT_AFTER_STREAM = Duration.ofSeconds(20);
 
     private static final Duration SOUGHT_AFTER_PLAIN = Duration.ofSeconds(10);
     private static final Duration BETWEEN = Duration.ofSeconds(1);
-    /** So much the usual relay of libp2p carries, and sooner than a direct way is found. */
+    /** A file up to this size uses a limited libp2p relay, which is faster than waiting for hole punching. */
     private static final int LITTLE_BYTES = 64 << 10;
 
     private static final int BLOCK_BYTES = 256 << 10;
@@ -58,7 +64,7 @@ public final class Getting implements AutoCloseable {
     private Map<?, ?> message = Map.of();
     private volatile @Nullable Taking taking;
 
-    /** While something comes by it. */
+    /** The pipe on which data is arriving, if any. */
     private volatile @Nullable Pipe inUse;
 
     private final Pending<Boolean> closed;
@@ -90,7 +96,7 @@ public final class Getting implements AutoCloseable {
                         Partner.own(host, false)));
     }
 
-    /** The sender, and nobody else who waits for him. */
+    /** Waits for the sender, and skips other receivers that are waiting for it. */
     private Talk.Agreed sender() {
         for (long asideS = 0; ; asideS = Math.clamp(2 * asideS, 1, ASIDE_S_MAX)) {
             Talk.Agreed met = talk.agree();
@@ -106,16 +112,17 @@ public final class Getting implements AutoCloseable {
     private void meetAnew() {
         meeting = meet(true);
         talk = talk.at(meeting);
-        // Whoever has closed may have seen the one before.
+        // A concurrent close may have closed only the previous session.
         if (closed.isDone()) {
             meeting.close();
         }
     }
 
     /**
-     * Waits for the sender, and for what he has.
+     * Blocks until the sender is present, and returns its offer.
      *
-     * @throws PeerException where that does not come
+     * @throws PeerException with {@code UNREACHABLE} if the mailbox server cannot be reached, {@code PROTOCOL} if the
+     *     code is wrong, {@code RESET} if the sender cancels, or {@code CLOSED} if this transfer is closed
      */
     public Offered offered() {
         Offered known = offer;
@@ -127,9 +134,8 @@ public final class Getting implements AutoCloseable {
         talk.verify(met.keys(), reason -> meeting.say(Offer.refused(reason)));
         message = talk.hear();
         Offered told = Offered.of(message)
-                .orElseThrow(() -> new PeerException(
-                        PeerException.Code.PROTOCOL,
-                        "the other side offers something that this program does not know"));
+                .orElseThrow(() ->
+                        new PeerException(PeerException.Code.PROTOCOL, "the sender's offer is of an unsupported kind"));
         offer = told;
         if (told instanceof Offered.Files files) {
             total = files.bytes();
@@ -140,20 +146,20 @@ public final class Getting implements AutoCloseable {
     }
 
     /**
-     * As {@link #offered()}, but gives up when the time is over.
+     * Like {@link #offered()}, with a timeout.
      *
-     * @throws PeerException with TIMEOUT if no offer has come in time; this transfer is then closed
+     * @throws PeerException with {@code TIMEOUT} if no offer arrives in time; this transfer is then closed
      */
     public Offered offered(Duration timeout) {
-        return within(timeout, "the sender's offer has not come", this::offered);
+        return within(timeout, "the sender's offer has not arrived", this::offered);
     }
 
     /**
-     * As {@link #take(Store)}, but gives up when the time for the whole transfer is over. A call to the store or to a callback that is
-     * under way is not interrupted.
+     * Like {@link #take(Store)}, with a timeout for the whole transfer. A running call to the store or to a callback is
+     * not interrupted.
      *
-     * @throws PeerException with TIMEOUT if it has not arrived in time; this transfer is then closed, and if the offer is resumable, the
-     *     next attempt continues from what has arrived
+     * @throws PeerException with {@code TIMEOUT} if the data does not arrive in time; this transfer is then closed, and
+     *     if the offer is resumable, the next attempt continues from what has arrived
      */
     public String take(Store store, Duration timeout) {
         return within(timeout, "the transfer has not finished", () -> take(store));
@@ -189,16 +195,19 @@ public final class Getting implements AutoCloseable {
                 .get();
     }
 
-    /** Does not want it; the sender's person is told. */
+    /**
+     * Rejects the offer and sends the reason to the sender's user. It blocks for up to five seconds while the message
+     * is delivered.
+     */
     public void refuse(String reason) {
         meeting.say(Offer.refused(reason));
         meeting.close();
     }
 
     /**
-     * Cannot take it as things are; the sender's person is told.
+     * Rejects the offer for now and sends the reason to the sender's user. It blocks like {@link #refuse}.
      *
-     * @return whether the code serves for another attempt, as it does where the sender has Starling
+     * @return whether the code stays valid for another attempt, which is the case if the sender is Starling
      */
     public boolean postpone(String reason) {
         Talk.Agreed met = agreed;
@@ -209,14 +218,17 @@ public final class Getting implements AutoCloseable {
     }
 
     /**
-     * Takes what was offered.
+     * Accepts the offer, and blocks until all data is stored. The transfer is closed afterwards.
      *
-     * @return where it is, for people
-     * @throws PeerException where it does not come to that; where the offer is resumable, what has come serves the next attempt
+     * @return a human-readable description of where the data was saved
+     * @throws PeerException with {@code STORAGE} if the store fails, {@code UNSUPPORTED} if the offer is a text, or the
+     *     code of a network failure; if the offer is resumable, the next attempt continues from what has arrived
      */
     public String take(Store store) {
         if (!(offered() instanceof Offered.Files files)) {
-            throw new PeerException(PeerException.Code.UNSUPPORTED, "a text is not taken: it is there already");
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "the offer is a text, which needs no download; read it from the offer");
         }
         try {
             int fruitless = 0;
@@ -245,7 +257,7 @@ public final class Getting implements AutoCloseable {
 
     private String takeOfThisMeeting(Offered.Files files, Store store) {
         Talk.Agreed met = Objects.requireNonNull(agreed);
-        // The person may have been asked for long.
+        // The sender may have cancelled while the user was deciding.
         talk.check();
         try (Transit transit = new Transit(host, false, options)) {
             meeting.say(transit.hints().message());
@@ -265,7 +277,7 @@ public final class Getting implements AutoCloseable {
     private void meetAgain(PeerException broken) {
         PeerException cause = broken;
         try {
-            // A sender that stops says so through the mailbox.
+            // A sender that stops reports this through the mailbox.
             talk.hear(BETWEEN);
         } catch (PeerException told) {
             if (!talk.hasGivenUp()) {
@@ -287,7 +299,7 @@ public final class Getting implements AutoCloseable {
         Offered before = offer;
         offer = null;
         Pending<Boolean> met = host.pending();
-        host.apart("patience with the sender", () -> {
+        host.apart("sender timeout", () -> {
             if (met.await(PLAINLY_WITHIN).isEmpty()) {
                 close();
             }
@@ -311,7 +323,7 @@ public final class Getting implements AutoCloseable {
                 broken.code(), "the sender cannot be reached any more (" + broken.getMessage() + ")", broken);
     }
 
-    /** How far it is. */
+    /** Returns the current progress. It does not block. */
     public Progress progress() {
         Taking present = taking;
         if (present == null || present.pieces() == 0) {
@@ -323,7 +335,7 @@ public final class Getting implements AutoCloseable {
     private void use(Pipe pipe) {
         inUse = pipe;
         if (!pipe.way().equals(way) && !pipe.way().equals(Pipe.DIRECTLY)) {
-            options.notes().accept("no direct way; it comes " + pipe.way());
+            options.notes().accept("there is no direct connection; receiving " + pipe.way());
         }
         way = pipe.way();
         if (closed.isDone()) {
@@ -331,7 +343,7 @@ public final class Getting implements AutoCloseable {
         }
     }
 
-    // ---- from Starling
+    // ---- from a Starling sender
 
     private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
         Taking made = new Taking(host, transfers.fellows(), store, options);
@@ -344,7 +356,7 @@ public final class Getting implements AutoCloseable {
             int before = made.has();
             try {
                 use(pipe);
-                // The sender talks on the way that this comes by, and on no other.
+                // The ticket selects this pipe; the sender uses no other.
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
                 String where = made.from(pipe, files);
@@ -352,7 +364,7 @@ public final class Getting implements AutoCloseable {
                 return where;
             } catch (PeerException broken) {
                 pipe.abort();
-                // The way that has worked is the one to try again.
+                // If the sender dialed this peer, only a new meeting can repeat the path that worked.
                 onlyByCode |= calledUs && !(pipe instanceof StreamPipe) && made.has() > made.kept();
                 if (!isWorthAnother(broken) || attempt >= ATTEMPTS || onlyByCode) {
                     throw broken;
@@ -370,10 +382,12 @@ public final class Getting implements AutoCloseable {
                         .anyMatch(one -> one.remote().equals(partner.peer()));
     }
 
-    /** What an attempt to reach the sender has come to: a way, or why there is none. */
+    /** The result of an attempt to reach the sender: a pipe, or the failure. */
     private record Attempt(Optional<Pipe> pipe, Optional<PeerException> failed) {}
 
-    /** Whichever is there first: a plain connection, which is faster and has a head start, or a stream of libp2p. */
+    /**
+     * Races a TCP connection, which is faster and has a head start, against a libp2p stream, and returns the winner.
+     */
     private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
         MessageQueue<Attempt> attempts = new MessageQueue<>(host);
         AtomicBoolean settled = new AtomicBoolean();
@@ -381,21 +395,21 @@ public final class Getting implements AutoCloseable {
         attempt(
                 attempts,
                 settled,
-                "a plain way to the sender",
+                "TCP connection to the sender",
                 () -> transit.connect(met.keys(), talk.theirs(), byLibp2p, PLAINLY_WITHIN));
         Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : MessageQueue.FOREVER);
         if (next.isEmpty()) {
-            attempt(attempts, settled, "a way to the sender", () -> stream(partner, IN_THE_END));
+            attempt(attempts, settled, "libp2p connection to the sender", () -> stream(partner, IN_THE_END));
             next = attempts.next(CONNECTED_WITHIN);
             if (next.isEmpty()) {
                 talk.check();
-                options.notes().accept("no way to the sender yet; still trying");
+                options.notes().accept("not connected to the sender yet; still trying");
                 next = Optional.of(attempts.next());
             }
             if (next.get().pipe().isEmpty()) {
                 talk.check();
                 String why = next.get().failed().orElseThrow().getMessage();
-                options.notes().accept(why + "; trying another way");
+                options.notes().accept(why + "; trying another connection");
                 Attempt last = attempts.next();
                 next = Optional.of(new Attempt(
                         last.pipe(),
@@ -407,7 +421,11 @@ public final class Getting implements AutoCloseable {
         return next.get().pipe().orElseThrow(none::orElseThrow);
     }
 
-    /** @param settled whether another way was there first */
+    /**
+     * Starts an attempt on another thread.
+     *
+     * @param settled whether another attempt has already won
+     */
     private void attempt(MessageQueue<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> way) {
         host.apart(name, () -> {
             try {
@@ -417,7 +435,7 @@ public final class Getting implements AutoCloseable {
                 } else {
                     pipe.abort();
                     if (closed.isDone()) {
-                        throw new PeerException(PeerException.Code.CLOSED, "the transfer was given up");
+                        throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
                     }
                 }
             } catch (PeerException failed) {
@@ -443,13 +461,14 @@ public final class Getting implements AutoCloseable {
         if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= LITTLE_BYTES) {
             return new StreamPipe(first.open(Transfers.PROTOCOL));
         }
-        // A relay that is named for files has its turn meanwhile.
+        // If a transit relay is configured, wait longer so that it can win.
         boolean named = options.relay().isPresent() || !talk.theirs().relays().isEmpty();
         Connection connection = DirectWay.after(transfers.peer(), first, DirectWay.WITHIN.multipliedBy(named ? 2 : 1))
                 .orElse(first);
         if (connection.limit().isPresent()) {
             throw new PeerException(
-                    PeerException.Code.UNREACHABLE, "the sender is reached only by a relay that carries little");
+                    PeerException.Code.UNREACHABLE,
+                    "the sender is reachable only through a relay whose data limit is too low");
         }
         return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
@@ -461,7 +480,7 @@ public final class Getting implements AutoCloseable {
                         .timer(() -> late.complete(true))
                         .at(host.home().nowNs() + within.toNanos()));
         while (!late.isDone()) {
-            // Who gives up says so by way of the mailbox.
+            // A sender that cancels reports this through the mailbox.
             talk.hear(BETWEEN);
             try {
                 return stream(partner, CONNECTED_WITHIN);
@@ -474,7 +493,7 @@ public final class Getting implements AutoCloseable {
         throw broken;
     }
 
-    // ---- from programs of magic-wormhole
+    // ---- from a magic-wormhole sender
 
     private String plainly(Pipe pipe, Offered.Files files, Store store) {
         use(pipe);
@@ -493,7 +512,8 @@ public final class Getting implements AutoCloseable {
             for (long at = 0; at < bytes; ) {
                 int count = pipe.read(block, 0, (int) Math.min(block.length, bytes - at));
                 if (count < 0) {
-                    throw new PeerException(PeerException.Code.RESET, "the sender has ended before the file did");
+                    throw new PeerException(
+                            PeerException.Code.RESET, "the sender closed the connection before the end of the file");
                 }
                 hash.update(block, 0, count);
                 part.write(at, block, 0, count);
@@ -509,14 +529,14 @@ public final class Getting implements AutoCloseable {
                 pipe.write(last, 0, last.length);
                 pipe.close();
             } catch (PeerException senderGone) {
-                // It is in its place all the same.
+                // The file is saved, even though the acknowledgement failed.
                 pipe.abort();
             }
             return where;
         }
     }
 
-    /** Gives up, unless it is done. */
+    /** Cancels the transfer unless it is complete. It blocks for up to five seconds while the mailbox is closed. */
     @Override
     public void close() {
         closed.complete(true);

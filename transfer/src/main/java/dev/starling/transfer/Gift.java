@@ -1,6 +1,6 @@
 package dev.starling.transfer;
 
-/** What is given. */
+/** The payload of an outgoing transfer: a text or files. */
 sealed interface Gift {
     record Text(String text) implements Gift {}
 

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Gives all to one receiver who has Starling, too: each piece, or the word who else has it. */
+/**
+ * Serves the files to Starling receivers. For each piece, it sends either the data or the address of another receiver
+ * that has it.
+ */
 final class Giving {
     private static final int NUMBERED = Integer.BYTES;
 
@@ -26,10 +29,14 @@ final class Giving {
     private final Listing listing;
     private final Bytes id;
     private final Flock flock;
-    /** Of pieces that receivers were sent to each other for: read once, however many they are. */
+    /** The hashes of the pieces that receivers fetch from each other. Each is computed once for all receivers. */
     private final Map<Integer, byte[]> passedOn = new ConcurrentHashMap<>();
 
-    /** @param id by which those who get this know each other */
+    /**
+     * Creates the sender.
+     *
+     * @param id the random id by which the receivers of this transfer recognize each other
+     */
     Giving(ProtocolHost host, Contents contents, Bytes id, int receivers) {
         this.host = host;
         this.contents = contents;
@@ -42,16 +49,16 @@ final class Giving {
         return flock;
     }
 
-    /** What one receiver has by now. */
+    /** A callback for the number of pieces that a receiver has. */
     interface Watch {
         void has(int pieces, int kept);
     }
 
     /**
-     * Talks until the receiver has everything.
+     * Serves one receiver until it has everything.
      *
-     * @param peer who it is, where others can reach it
-     * @throws PeerException where it does not come to that
+     * @param peer the receiver's id, if other receivers can reach it
+     * @throws PeerException if the transfer fails
      */
     void to(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, Watch watch) {
         Wire wire = new Wire(pipe);
@@ -65,7 +72,7 @@ final class Giving {
         watch.has(kept.cardinality(), kept.cardinality());
         MessageQueue<Optional<PeerException>> end = new MessageQueue<>(host);
         host.apart(
-                "giving, what comes back",
+                "receiver messages",
                 () -> end.put(listen(wire, member, () -> watch.has(flock.has(member), kept.cardinality()))));
         try {
             String wrong = "";
@@ -78,7 +85,7 @@ final class Giving {
                 if (unreadable.code() != PeerException.Code.STORAGE) {
                     throw unreadable;
                 }
-                // The receiver learns that, too, and does not wait for better times.
+                // The receiver is notified too, so that it does not retry.
                 wrong = contents.changed().orElse("it cannot be read any more");
                 wire.write(Wire.END, wrong.getBytes(StandardCharsets.UTF_8));
             }
@@ -94,7 +101,7 @@ final class Giving {
         }
     }
 
-    /** What both sides tell their people where {@link Contents#changed} says something. */
+    /** Returns the failure that both sides report when {@link Contents#changed()} detects a change. */
     static PeerException changed(String what) {
         return new PeerException(PeerException.Code.STORAGE, "it changed while it was being sent: " + what);
     }
@@ -108,7 +115,7 @@ final class Giving {
             message = wire.read();
         }
         if (message.kind() != Wire.HAVE) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver does not say what it has");
+            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver did not send its list of pieces");
         }
         confirm(message.body(), hashes, right);
         return right;
@@ -129,7 +136,7 @@ final class Giving {
         return new PieceHashes(listing, contents::read).of(piece);
     }
 
-    /** Whether the receiver has everything; otherwise he has gone. */
+    /** Runs the scheduler's steps. Returns true when the receiver has everything, and false if it has left. */
     private boolean give(Wire wire, Flock.Member member) {
         byte[] message = new byte[Wire.SLICE_AT + Wire.SLICE_BYTES];
         while (true) {
@@ -161,7 +168,7 @@ final class Giving {
         }
     }
 
-    /** What the receiver says, until it has all in its place; or what went wrong. */
+    /** Reads the receiver's messages until it has saved everything. Returns the failure, if any. */
     private Optional<PeerException> listen(Wire wire, Flock.Member member, Runnable changed) {
         try {
             while (true) {
@@ -176,8 +183,7 @@ final class Giving {
                         return Optional.empty();
                     }
                     default ->
-                        throw new PeerException(
-                                PeerException.Code.PROTOCOL, "the receiver says what only a sender does");
+                        throw new PeerException(PeerException.Code.PROTOCOL, "the receiver sent an unexpected message");
                 }
                 changed.run();
             }
@@ -188,7 +194,8 @@ final class Giving {
         } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
             flock.leave(member);
             wire.pipe().abort();
-            return Optional.of(new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense", nonsense));
+            return Optional.of(
+                    new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a malformed message", nonsense));
         }
     }
 }

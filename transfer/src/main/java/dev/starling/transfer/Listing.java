@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * What is given: one file, or a folder with all that is in it. The contents of all files, one behind the other, are one row of bytes, which travels in pieces.
+ * The manifest of a transfer: one file, or a folder with its contents. The data of all files is concatenated and
+ * transferred in pieces. Instances are immutable.
  *
- * @param name of the file or folder, without a path
- * @param folder whether it is one; otherwise there is one entry, of that name
- * @param entries folders before what is in them
+ * @param name the name of the file or folder, without a path
+ * @param folder whether it is a folder; otherwise there is one entry, with that name
+ * @param entries the files and folders, with each folder before its contents
  */
 public record Listing(String name, boolean folder, List<Entry> entries) {
     private static final int PIECE_BYTES_MIN = 1 << 20;
@@ -25,19 +26,20 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     /**
      * A file or a folder.
      *
-     * @param path below the folder that is given, with {@code /} between names
-     * @param bytes 0 for a folder
-     * @param mode the nine bits of who may do what with it; 0 where that is not known
-     * @param modifiedMs since 1970
+     * @param path the path below the transferred folder, with {@code /} as separator
+     * @param folder whether the entry is a folder
+     * @param bytes the size, or 0 for a folder
+     * @param mode the nine POSIX permission bits, or 0 if they are unknown
+     * @param modifiedMs the modification time in milliseconds since 1970
      */
     public record Entry(String path, boolean folder, long bytes, int mode, long modifiedMs) {}
 
-    /** Keeps a copy. */
+    /** Creates a listing with a copy of the entries. */
     public Listing {
         entries = new Summed(entries);
     }
 
-    /** The sum is asked for with every piece. */
+    /** An immutable list that caches the total size, which is needed for every piece. */
     private static final class Summed extends AbstractList<Entry> implements RandomAccess {
         private final List<Entry> all;
         private final long bytes;
@@ -58,22 +60,22 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         }
     }
 
-    /** A single file. */
+    /** Returns the listing of a single file. The parameters are as in {@link Entry}. */
     public static Listing file(String name, long bytes, int mode, long modifiedMs) {
         return new Listing(name, false, List.of(new Entry(name, false, bytes, mode, modifiedMs)));
     }
 
-    /** Of all files. */
+    /** Returns the total size of all files in bytes. */
     public long bytes() {
         return ((Summed) entries).bytes;
     }
 
-    /** How many there are. */
+    /** Returns the number of files, without folders. */
     public long files() {
         return entries.stream().filter(entry -> !entry.folder()).count();
     }
 
-    /** The length of each piece but the last; longer ones for what is very large. */
+    /** Returns the size in bytes of every piece but the last. It is 1 MiB, or more for very large transfers. */
     public int pieceBytes() {
         long bytes = bytes();
         long piece = PIECE_BYTES_MIN;
@@ -83,17 +85,17 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         return (int) piece;
     }
 
-    /** How many pieces there are. */
+    /** Returns the number of pieces. */
     public int pieces() {
         return (int) ((bytes() + pieceBytes() - 1) / pieceBytes());
     }
 
-    /** The length of one piece. */
+    /** Returns the size of one piece in bytes. */
     int bytesOf(int piece) {
         return (int) Math.min(pieceBytes(), bytes() - (long) piece * pieceBytes());
     }
 
-    // ---- on the wire
+    // ---- encoding
 
     byte[] encode() {
         return encode(0);
@@ -117,7 +119,11 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         return all.toArray();
     }
 
-    /** @throws IllegalArgumentException for what no honest peer sends */
+    /**
+     * Decodes a listing.
+     *
+     * @throws IllegalArgumentException if it is invalid or exceeds a limit
+     */
     static Listing decode(byte[] message) {
         String name = "";
         boolean folder = false;

@@ -15,11 +15,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A mailbox server on a peer, for {@link Transfers} and magic-wormhole's programs. Whoever has the connections, such as {@code dev.starling.net.web.MailboxDoor}, hands in what
- * comes. What waits is kept on the peer's shelf. Safe to use from any thread.
+ * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.net.web.MailboxDoor} owns
+ * the connections and passes their messages in. Waiting messages are persisted in the peer's store. This class is
+ * thread-safe, and its methods do not block.
  */
 public final class Mailboxes implements TextServer {
-    /** A restart within so long may lose what was said last; Starling clients notice that and send it again. */
+    /**
+     * The delay before changes are persisted. A restart within it may lose the last messages, which Starling clients
+     * detect and send again.
+     */
     private static final long KEEP_NS = 200_000_000L;
 
     private static final String SHELF = "mailboxes";
@@ -49,9 +53,11 @@ public final class Mailboxes implements TextServer {
     }
 
     /**
-     * Begins to serve.
+     * Starts a mailbox server.
      *
-     * @param notice what everybody who comes is to read; may be empty
+     * @param peer the peer whose event loop and store the server uses
+     * @param limits the server's limits
+     * @param notice a message of the day for every client, or an empty string
      */
     public static Mailboxes on(Peer peer, MailboxLimits limits, String notice) {
         return new Mailboxes(ProtocolHost.of(peer), limits, notice);
@@ -92,7 +98,7 @@ public final class Mailboxes implements TextServer {
         }
     }
 
-    // ---- on the home loop
+    // ---- on the host's event loop
 
     private void handle(MailboxInput input) {
         server.handle(input, env.now());

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link WormholeMachine} on the home loop, for a thread that waits for what it tells. */
+/**
+ * One session with a mailbox server. It runs a {@link WormholeMachine} on the host's event loop, and queues its events
+ * for a blocking thread.
+ */
 final class Meeting implements AutoCloseable {
     private static final Duration GOOD_BYE = Duration.ofSeconds(5);
 
@@ -33,7 +36,7 @@ final class Meeting implements AutoCloseable {
     private final LinkLoop.Timer timer;
     private final LoopEnv<WormholeOutput> env;
     private final MessageQueue<WormholeOutput> told;
-    /** The conversation of now; what an earlier one still says is for nobody. */
+    /** The current connection. Events of earlier connections are ignored. */
     private @Nullable Talk talk;
 
     private final Pending<Boolean> over;
@@ -49,7 +52,7 @@ final class Meeting implements AutoCloseable {
         host.home().execute(this::connect);
     }
 
-    // ---- on the home loop
+    // ---- on the host's event loop
 
     private void handle(WormholeInput input) {
         machine.handle(input, env.now());
@@ -100,7 +103,7 @@ final class Meeting implements AutoCloseable {
         }
     }
 
-    /** One connection with the server. */
+    /** One connection to the server. */
     private final class Talk implements TextLink.Handler {
         private @Nullable TextLink link;
         private volatile boolean opened;
@@ -164,7 +167,7 @@ final class Meeting implements AutoCloseable {
         }
     }
 
-    // ---- for the thread that waits
+    // ---- for the blocking thread
 
     MessageQueue<WormholeOutput> told() {
         return told;
@@ -174,12 +177,12 @@ final class Meeting implements AutoCloseable {
         host.home().execute(() -> handle(new WormholeInput.Say(message)));
     }
 
-    /** Says good-bye; what was said before reaches the server, within a while. */
+    /** Closes the mailbox, and waits a few seconds for earlier messages to reach the server. */
     @Override
     public void close() {
         host.home().execute(() -> handle(new WormholeInput.Close()));
         if (over.await(GOOD_BYE).isEmpty()) {
-            // Whoever listens would wait until the server is back.
+            // Otherwise the reading thread would wait until the server is back.
             told.put(new WormholeOutput.Closed());
         }
     }

@@ -6,22 +6,25 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the other side wants to give. */
+/** The sender's offer: a text, a file or a folder. Instances are immutable. */
 public sealed interface Offered {
-    /** A text: that is all of it. */
+    /** A text, which the offer contains completely. */
     record Text(String text) implements Offered {}
 
     /**
-     * A file or a folder.
+     * A file or a folder. All values come from the sender and are untrusted.
      *
-     * @param name as the other side says it; a {@link Store} takes its last part at most
-     * @param from who gives it, as the other side says; empty where it does not
-     * @param resumable whether an attempt that breaks off goes on where it ended
+     * @param name the name; a {@link Store} uses at most its last path element
+     * @param folder whether it is a folder
+     * @param bytes the total size of the files
+     * @param files the number of files
+     * @param from the sender's name, or an empty string
+     * @param resumable whether an interrupted transfer can be resumed
      */
     record Files(String name, boolean folder, long bytes, long files, String from, boolean resumable)
             implements Offered {}
 
-    /** As Starling says it to its like, in place of a zip file that would have to be made. */
+    /** Returns the offer message for a Starling receiver, which needs no zip file for a folder. */
     static Map<String, @Nullable Object> message(Listing listing, String from) {
         Map<String, @Nullable Object> told = new LinkedHashMap<>();
         told.put("name", listing.name());
@@ -34,7 +37,7 @@ public sealed interface Offered {
         return Map.of("offer", Map.of("starling", told));
     }
 
-    /** What a message offers; empty where it is about something else. */
+    /** Parses an offer. The result is empty if the message is not one. */
     static Optional<Offered> of(Map<?, ?> message) {
         if (message.get("offer") instanceof Map<?, ?> offer
                 && offer.get("starling") instanceof Map<?, ?> told

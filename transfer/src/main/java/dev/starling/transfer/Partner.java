@@ -12,19 +12,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other side, where it has Starling as well: who it is, and where it is reached.
+ * The peer id and addresses of the other side, if it is Starling.
  *
- * @param gives whether it has something to give; two who wait for the same sender can meet
+ * @param gives whether it is a sender; two receivers that wait for the same sender can meet each other
  */
 record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
-    /** A build that talks otherwise has another name here; with it magic-wormhole's protocol is used. */
+    /**
+     * The key of the extension. An incompatible version uses another key, so that both sides fall back to
+     * magic-wormhole's protocol.
+     */
     private static final String NAME = "starling-4";
 
     private static final long VERSION = 1;
     private static final int ADDRESSES_MAX = 20;
     private static final int RELAYS_MAX = 4;
 
-    /** What we say of ourselves, in the message that others ignore. */
+    /** Returns this peer's description for the version message, which other programs ignore. */
     static Map<String, @Nullable Object> own(ProtocolHost host, boolean gives) {
         Map<String, @Nullable Object> told = new LinkedHashMap<>();
         told.put("transfer", VERSION);
@@ -36,7 +39,10 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
         return Map.of(NAME, told);
     }
 
-    /** A host that listens takes a place with each peer to begin with that relays. One that has just been opened has none yet, but will by the time it is called. */
+    /**
+     * Returns the host's addresses, including relayed ones. A listening host reserves a slot at each bootstrap relay,
+     * and will have it by the time it is dialed.
+     */
     private static Stream<Multiaddr> addresses(ProtocolHost host) {
         List<Multiaddr> own = host.addresses();
         Stream<Multiaddr> relayed = host.bootstrap().stream()
@@ -70,7 +76,7 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
         }
     }
 
-    /** The same with only those addresses that we may dial. */
+    /** Returns a copy with only the addresses that may be dialed. */
     Partner without(ThisMachine machine) {
         return new Partner(peer, machine.allowed(addresses), gives);
     }

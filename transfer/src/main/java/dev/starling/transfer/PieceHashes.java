@@ -2,16 +2,16 @@ package dev.starling.transfer;
 
 import dev.starling.identity.Hashes;
 
-/** SHA-256 of a listing's pieces. For one thread. */
+/** Computes the SHA-256 hashes of a listing's pieces. It is not thread-safe. */
 final class PieceHashes {
-    /** So many stay in a core's cache. */
+    /** The size of a read, which fits into a core's cache. */
     private static final int READ_BYTES = 128 << 10;
-    /** The processor's instructions are used once the hash has been called often: whole pieces would go without them for long. */
+    /** The JVM uses the processor's SHA instructions only after many calls, so small steps reach them sooner. */
     private static final int STEP_BYTES = 4 << 10;
 
     private static final byte[] ZEROS = new byte[READ_BYTES];
 
-    /** Where the bytes are. */
+    /** The source of the bytes. */
     interface Source {
         void read(long position, byte[] into, int offset, int length);
     }
@@ -30,7 +30,7 @@ final class PieceHashes {
         int length = listing.bytesOf(piece);
         for (int at = 0; at < length; at += READ_BYTES) {
             int count = Math.min(READ_BYTES, length - at);
-            // Of a part that has lost its end nothing is read.
+            // A truncated partial file leaves the buffer unchanged, so it is cleared first.
             System.arraycopy(ZEROS, 0, buffer, 0, count);
             source.read((long) piece * listing.pieceBytes() + at, buffer, 0, count);
             for (int from = 0; from < count; from += STEP_BYTES) {

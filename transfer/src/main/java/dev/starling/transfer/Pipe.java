@@ -2,35 +2,38 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 
-/** A byte stream with the other side, whoever carries it. One thread reads while others write. Fails as {@link dev.starling.peer.Stream} does. */
+/**
+ * A byte stream to the other side, over any transport. One thread reads while others write. It fails like a
+ * {@link dev.starling.peer.Stream}.
+ */
 interface Pipe extends AutoCloseable {
-    /** The {@link #way} where nobody else carries it. */
+    /** The {@link #way} of a connection without a relay. */
     String DIRECTLY = "directly";
 
-    /** Waits for bytes: at least one, or −1 at the end. */
+    /** Blocks until bytes arrive. Returns their number, or −1 at the end of the stream. */
     int read(byte[] into, int offset, int length);
 
-    /** Takes all the bytes; waits while there is no room for them. */
+    /** Writes all bytes, and blocks while the send buffer is full. */
     void write(byte[] from, int offset, int length);
 
-    /** What was written still arrives. */
+    /** Closes the pipe after the written data has been delivered. */
     @Override
     void close();
 
-    /** At once. */
+    /** Closes the pipe at once. */
     void abort();
 
-    /** For people. */
+    /** Returns a human-readable description of the network path. */
     String way();
 
-    /** Waits for so many bytes. */
+    /** Blocks until {@code length} bytes have arrived, and returns them. */
     default byte[] readExactly(int length) {
         byte[] bytes = new byte[length];
         readExactly(bytes, 0, length);
         return bytes;
     }
 
-    /** The same, into an array. */
+    /** Like {@link #readExactly(int)}, into an array. */
     default void readExactly(byte[] into, int offset, int length) {
         for (int at = 0; at < length; ) {
             int count = read(into, offset + at, length - at);
@@ -42,6 +45,7 @@ interface Pipe extends AutoCloseable {
     }
 
     static PeerException endedEarly() {
-        return new PeerException(PeerException.Code.RESET, "the other side has ended before its message did");
+        return new PeerException(
+                PeerException.Code.RESET, "the other side closed the connection in the middle of a message");
     }
 }

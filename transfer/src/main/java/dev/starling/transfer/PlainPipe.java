@@ -15,24 +15,27 @@ import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A plain link, for threads that wait. */
+/** A blocking pipe over a link on an event loop. */
 final class PlainPipe implements Carrier, LinkHandler {
-    /** Bytes wait in arrays of this length, which are used again. One holds the record of a slice. */
+    /** The size of the reusable buffers. One holds the record of a slice. */
     private static final int BLOCK_BYTES = 257 << 10;
 
     private static final int WAITING_BYTES_MAX = 2 << 20;
 
-    /** A partial record does not wake the reader, so the reader looks this often within its patience to see when the silence began. */
+    /**
+     * A partial record does not wake the reader, so it checks this many times per timeout whether data is still
+     * arriving.
+     */
     private static final int PATIENCE_STEPS = 6;
 
     private final ProtocolHost host;
     private final Link link;
     private final String way;
 
-    /** Guards what follows. */
+    /** Guards the following fields. */
     private final Object lock = new Object();
 
-    /** From position to limit is unread; the last one is filled further. */
+    /** The received buffers, each unread from its position to its limit. New data is appended to the last one. */
     private final Deque<ByteBuffer> unread = new ArrayDeque<>();
 
     private final Deque<byte[]> spare = new ArrayDeque<>();
@@ -43,20 +46,23 @@ final class PlainPipe implements Carrier, LinkHandler {
     private boolean finished;
     private String gone = "";
     private @Nullable Pending<Boolean> reader;
-    /** The reader is not woken for less. */
+    /** The number of bytes that the reader waits for. */
     private int wantedBytes;
 
     private @Nullable Pending<Boolean> writer;
     private Duration patience = MessageQueue.FOREVER;
 
-    /** On the link's loop. */
+    /** Creates the pipe, on the link's event loop. */
     PlainPipe(ProtocolHost host, Link link, String way) {
         this.host = host;
         this.link = link;
         this.way = way;
     }
 
-    /** The same connection, away from the loop where its link can do that; to be used in place of this. */
+    /**
+     * Returns the pipe to use from now on: one that is detached from the event loop if the link supports that, and
+     * otherwise this one.
+     */
     Carrier detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
         link.loop().execute(() -> link.detach(done::complete));
@@ -100,7 +106,7 @@ final class PlainPipe implements Carrier, LinkHandler {
                 .at(loop.nowNs() + every.toNanos()));
     }
 
-    /** Wakes who can go on. */
+    /** Wakes the reader and the writer if they can continue. */
     private void changed() {
         Pending<Boolean> reading = null;
         Pending<Boolean> writing = null;
@@ -137,7 +143,7 @@ final class PlainPipe implements Carrier, LinkHandler {
         }
     }
 
-    /** Whether so many bytes are there; otherwise the other side has ended. */
+    /** Blocks until {@code bytes} bytes are available. Returns false if the stream ends first. */
     private boolean awaitUnread(int bytes) {
         long before = -1;
         int silentSteps = 0;
@@ -154,7 +160,7 @@ final class PlainPipe implements Carrier, LinkHandler {
                 silentSteps = unreadBytes == before ? silentSteps + 1 : 0;
                 if (silentSteps == PATIENCE_STEPS) {
                     throw new PeerException(
-                            PeerException.Code.TIMEOUT, "nothing has come for " + patience.toSeconds() + " s");
+                            PeerException.Code.TIMEOUT, "no data has arrived for " + patience.toSeconds() + " s");
                 }
                 before = unreadBytes;
                 change = host.pending();
@@ -177,7 +183,7 @@ final class PlainPipe implements Carrier, LinkHandler {
             from = first.position();
             count = Math.min(length, first.remaining());
         }
-        // The loop adds behind these bytes meanwhile.
+        // The event loop may append after these bytes meanwhile.
         System.arraycopy(first.array(), first.arrayOffset() + from, into, offset, count);
         synchronized (lock) {
             if (!first.position(from + count).hasRemaining()) {
@@ -250,7 +256,7 @@ final class PlainPipe implements Carrier, LinkHandler {
         return way;
     }
 
-    // ---- on the link's loop
+    // ---- on the link's event loop
 
     @Override
     public void received(ByteBuffer data) {

@@ -1,14 +1,14 @@
 package dev.starling.transfer;
 
 /**
- * How far something is.
+ * A snapshot of a transfer's progress.
  *
- * @param total bytes that there are; 0 while that is not known
- * @param done of them, those that have arrived
- * @param kept of these, those that an earlier attempt had brought
- * @param way by which the other side is reached, for people; empty while it is not
- * @param receivers who are getting it now
- * @param finished those who have all of it
+ * @param total the size in bytes, or 0 while it is unknown
+ * @param done the number of bytes that have arrived
+ * @param kept the part of {@code done} that an earlier attempt had transferred
+ * @param way a human-readable description of the network path, or an empty string while there is no connection
+ * @param receivers the number of receivers that are downloading now
+ * @param finished the number of receivers that have everything
  */
 public record Progress(long total, long done, long kept, String way, int receivers, int finished) {
     static final Progress NONE = new Progress(0, 0, 0, "", 0, 0);

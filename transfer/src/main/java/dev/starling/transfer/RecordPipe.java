@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Sealed records on a plain link, as magic-wormhole's programs have them. */
+/** A pipe of encrypted records in the format of magic-wormhole's transit protocol. */
 final class RecordPipe implements Pipe {
-    /** What those programs write, too. */
+    /** The record size that magic-wormhole's programs use. */
     private static final int RECORD_BYTES = 16 << 10;
 
     /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
@@ -27,7 +27,7 @@ final class RecordPipe implements Pipe {
         reading = keys.records(!sender);
     }
 
-    /** Waits for the next record, and returns all that is in it. */
+    /** Blocks until the next record has arrived, and returns its content. */
     byte[] record() {
         int length = ByteBuffer.wrap(link.readExactly(Records.LENGTH_BYTES)).getInt();
         if (length < 0 || length > Records.BYTES_MAX) {
@@ -35,8 +35,7 @@ final class RecordPipe implements Pipe {
         }
         byte[] content = reading.open(link.readExactly(length));
         if (content == null) {
-            throw new PeerException(
-                    PeerException.Code.RESET, "a record was altered on its way, or is not the next one");
+            throw new PeerException(PeerException.Code.RESET, "a record was altered in transit, or is out of order");
         }
         return content;
     }

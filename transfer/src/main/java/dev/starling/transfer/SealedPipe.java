@@ -11,13 +11,13 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Large records under AES-GCM on a plain link, between two Starlings. A process that has just begun moves bytes twice as fast this way as by
- * a stream of libp2p: there is little code to compile, and it runs seldom.
+ * A pipe of large AES-GCM records between two Starlings. In a newly started process it is twice as fast as a libp2p
+ * stream, because there is less code to compile.
  */
 final class SealedPipe implements Pipe {
-    /** The message of one slice. */
+    /** The size of the message that carries one slice. */
     static final int RECORD_BYTES_MAX = Wire.SLICE_AT + Wire.SLICE_BYTES;
-    /** 16 GiB at most, far below what one key of GCM is good for (RFC 8446 §5.5). */
+    /** This limits a key to 16 GiB, far below the limit for AES-GCM (RFC 8446 §5.5). */
     static final int RECORDS_PER_KEY = 1 << 16;
 
     private static final Duration SIGN_EVERY = Duration.ofSeconds(5);
@@ -32,10 +32,10 @@ final class SealedPipe implements Pipe {
     private final byte[] head = new byte[Integer.BYTES];
     private final byte[] sealed = new byte[RECORD_BYTES_MAX + AesGcm.TAG_BYTES];
     private final byte[] record = new byte[Integer.BYTES + sealed.length];
-    /** What of a record was not wanted yet. */
+    /** The unread rest of the last record. */
     private ByteBuffer left = ByteBuffer.allocate(0);
 
-    /** One for each side of a meeting: another would use the same keys again. */
+    /** Creates the pipe. Each side may create only one per key exchange, because another would reuse the keys. */
     SealedPipe(Carrier link, WormholeKeys keys, boolean sender) {
         this.link = link;
         writing = new Direction(keys, sender);
@@ -44,7 +44,7 @@ final class SealedPipe implements Pipe {
         link.signOfLife(new byte[Integer.BYTES], SIGN_EVERY);
     }
 
-    /** The keys of what one side writes. */
+    /** The keys of one direction. */
     static final class Direction {
         private byte[] secret;
         private AesGcm cipher;
@@ -61,7 +61,7 @@ final class SealedPipe implements Pipe {
                     Arrays.copyOfRange(secret, AesGcm.KEY_BYTES, AesGcm.KEY_BYTES + AesGcm.IV_BYTES));
         }
 
-        /** The number of the next record under its key. */
+        /** Returns the next record's sequence number, and rotates the key when it is used up. */
         private int next() {
             if (records == RECORDS_PER_KEY) {
                 secret = Hashes.sha256(secret);
@@ -71,7 +71,7 @@ final class SealedPipe implements Pipe {
             return records++;
         }
 
-        /** Writes a whole record to the beginning of {@code record}, and returns its length. */
+        /** Encrypts one record to the start of {@code record}, and returns its length. */
         int seal(byte[] from, int offset, int length, byte[] record) {
             int number = next();
             ByteBuffer.wrap(record).putInt(length);
@@ -79,7 +79,7 @@ final class SealedPipe implements Pipe {
                     + cipher.seal(number, record, 0, Integer.BYTES, from, offset, length, record, Integer.BYTES);
         }
 
-        /** Whether that is the next record, as it was written. */
+        /** Decrypts the next record, and returns whether it is authentic. */
         boolean open(byte[] head, byte[] sealed, int length, byte[] into, int offset) {
             int number = next();
             return cipher.open(number, head, 0, head.length, sealed, 0, length + AesGcm.TAG_BYTES, into, offset) >= 0;
@@ -123,7 +123,7 @@ final class SealedPipe implements Pipe {
     }
 
     private static PeerException altered() {
-        return new PeerException(PeerException.Code.RESET, "a record was altered on its way, or is not the next one");
+        return new PeerException(PeerException.Code.RESET, "a record was altered in transit, or is out of order");
     }
 
     @Override

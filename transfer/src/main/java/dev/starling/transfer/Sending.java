@@ -16,47 +16,52 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is being given. Waits for as many receivers as were asked for; the code serves until each has all of it, also after
- * an attempt that broke off.
+ * An outgoing transfer. It runs in the background until the configured number of receivers have everything. The code
+ * stays valid until then, even after an interrupted attempt. This class is thread-safe.
  */
 public final class Sending implements AutoCloseable {
-    /** Whoever has been asked whether he wants it may have gone without a word. */
+    /**
+     * After this time, another receiver may join, because one that is deciding about the offer may have left silently.
+     */
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
-    /** Whoever gets nothing for so long may have been cut off, and come back by the code before the connection is known to be dead. */
+    /**
+     * After this time without progress, a receiver may return by the code before its old connection is known to be
+     * dead.
+     */
     private static final Duration MOVES_WITHIN = Duration.ofSeconds(3);
 
-    /** Whoever was being asked when the code was spent has so long to answer. */
+    /** The time that a receiver has to accept the offer after the code has become invalid. */
     private static final Duration LAST_ANSWER = Duration.ofMinutes(1);
 
     private static final Duration GOOD_BYE = Duration.ofSeconds(1);
 
-    /** What receivers are told when the sender stops before they have everything. */
+    /** The reason that receivers get when the sender stops early. They compare it, so it must not change. */
     static final String GIVEN_UP = "the sender has given up";
 
-    /** What the sessions tell. */
+    /** An event from a receiver's session. */
     sealed interface News {
-        /** Somebody has come who knows the code. */
+        /** A receiver with the right code has arrived. */
         record Met() implements News {}
 
-        /** He wants it. */
+        /** The receiver has accepted the offer. */
         record Wanted() implements News {}
 
-        /** His connection has ended before he had it; he may come back by it, or by the code. */
+        /** The receiver's connection ended early. It may reconnect, or return by the code. */
         record CutOff() implements News {}
 
-        /** He has it. */
+        /** The receiver has everything. */
         record Finished() implements News {}
 
-        /** He does not want it, or the two could not agree. */
+        /** The receiver has rejected the offer, or the verification has failed. */
         record Refused(PeerException why) implements News {}
 
-        /** It broke off; whether he had said that he wanted it. */
+        /** The session has failed. {@code wanted} is true if the receiver had accepted the offer. */
         record Broken(boolean wanted, PeerException why) implements News {}
 
-        /** Nobody can come any more: the code is spent, or the server has gone. */
+        /** No further receiver can arrive, because the code is invalid or the server is gone. */
         record Failed(PeerException why) implements News {}
 
-        /** The user has enough. */
+        /** The application has closed the transfer. */
         record Closed() implements News {}
     }
 
@@ -100,7 +105,7 @@ public final class Sending implements AutoCloseable {
             failed = Optional.of(why);
         }
         closed = true;
-        String reason = failed.isPresent() ? GIVEN_UP : "somebody else has got it by this code";
+        String reason = failed.isPresent() ? GIVEN_UP : "another receiver has already used this code";
         sessions.forEach(session -> session.giveUp(reason));
         if (gift instanceof Gift.Files(Contents contents)) {
             contents.close();
@@ -113,7 +118,7 @@ public final class Sending implements AutoCloseable {
                 () -> end.complete(true));
     }
 
-    /** How many sessions there are of each kind. For the thread that runs the sending. */
+    /** The number of sessions in each state. Only the transfer's own thread accesses it. */
     private static final class Counts {
         int open;
         int asked;
@@ -144,7 +149,7 @@ public final class Sending implements AutoCloseable {
             if (told.isPresent()) {
                 hear(told.get(), counts);
             } else {
-                // Somebody else may come meanwhile, or the same once more.
+                // Let another receiver join meanwhile, or the same one again.
                 counts.asked = 0;
                 counts.stuck = sessions.stream().filter(SendingSession::isStuck).count() > 0;
             }
@@ -170,7 +175,7 @@ public final class Sending implements AutoCloseable {
                 counts.taking--;
                 int served = finished.incrementAndGet();
                 if (served < options.receivers()) {
-                    options.notes().accept("it has arrived at " + served + " of " + options.receivers());
+                    options.notes().accept("delivered to " + served + " of " + options.receivers() + " receivers");
                 }
             }
             case News.Refused(PeerException why) -> {
@@ -190,9 +195,9 @@ public final class Sending implements AutoCloseable {
                     throw why;
                 }
                 options.notes()
-                        .accept((wanted ? "a receiver has not got it: " : "")
+                        .accept((wanted ? "the transfer to a receiver failed: " : "")
                                 + why.getMessage()
-                                + (counts.spent == null ? "; the code still serves" : ""));
+                                + (counts.spent == null ? "; the code is still valid" : ""));
             }
             case News.Failed(PeerException why) -> {
                 counts.open--;
@@ -200,10 +205,10 @@ public final class Sending implements AutoCloseable {
                 if (sessions.stream().anyMatch(SendingSession::hasPartner)) {
                     options.notes()
                             .accept(why.getMessage()
-                                    + "; who has come already still gets it, unless he hesitates for a minute");
+                                    + "; receivers that are already connected can still accept within a minute");
                 }
             }
-            case News.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the sending was given up");
+            case News.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
         }
     }
 
@@ -228,42 +233,48 @@ public final class Sending implements AutoCloseable {
     }
 
     /**
-     * Waits until there is a code.
+     * Blocks until the code has been allocated, and returns it.
      *
-     * @throws PeerException where there will be none
+     * @throws PeerException if no code can be allocated, for example with {@code UNREACHABLE} if the mailbox server is
+     *     down
      */
     public Code code() {
         return code.await(MessageQueue.FOREVER).orElseThrow();
     }
 
     /**
-     * As {@link #code()}, but waits at most so long. The transfer continues after a timeout.
+     * Like {@link #code()}, with a timeout. The transfer continues after the timeout.
      *
-     * @return the code, or empty if the time ends first
+     * @return the code, or empty if the time runs out
      */
     public Optional<Code> code(Duration timeout) {
         return code.await(timeout);
     }
 
     /**
-     * As {@link #await()}, but waits at most so long. The transfer continues after a timeout; {@link #close} ends it.
+     * Like {@link #await()}, with a timeout. The transfer continues after the timeout; {@link #close} ends it.
      *
-     * @return false if the time ends first
+     * @return false if the time runs out
      */
     public boolean await(Duration timeout) {
         return end.await(timeout).isPresent();
     }
 
     /**
-     * Waits until all receivers have everything.
+     * Blocks until all receivers have everything.
      *
-     * @throws PeerException where it does not come to that
+     * @throws PeerException with {@code RESET} if the only receiver rejects the offer, {@code PROTOCOL} if a wrong code
+     *     was tried, {@code STORAGE} if the files change or cannot be read, {@code CLOSED} if this transfer is closed,
+     *     or the code of a network failure
      */
     public void await() {
         end.await(MessageQueue.FOREVER);
     }
 
-    /** How far it is; with several receivers, of the one who has least. */
+    /**
+     * Returns the current progress without blocking. With several receivers, it describes the one that has received the
+     * least.
+     */
     public Progress progress() {
         List<SendingSession> active =
                 sessions.stream().filter(SendingSession::isConnected).toList();
@@ -271,7 +282,7 @@ public final class Sending implements AutoCloseable {
                 ? contents.listing().bytes()
                 : 0;
         if (active.isEmpty()) {
-            // One who was cut off may come back.
+            // A disconnected receiver may still return.
             active = sessions.stream().filter(SendingSession::isActive).toList();
         }
         int receivers = active.size();
@@ -281,7 +292,9 @@ public final class Sending implements AutoCloseable {
                 .orElse(new Progress(total, 0, 0, "", 0, finished.get()));
     }
 
-    /** Gives up, unless it is done; waits a moment, so that whoever is getting it can be told. */
+    /**
+     * Cancels the transfer unless it is complete. It blocks for up to a second so that the receivers can be notified.
+     */
     @Override
     public void close() {
         if (!closed) {
@@ -289,7 +302,7 @@ public final class Sending implements AutoCloseable {
             try {
                 end.await(GOOD_BYE);
             } catch (PeerException givenUp) {
-                // As it was meant.
+                // The cancellation was intended.
             }
         }
     }

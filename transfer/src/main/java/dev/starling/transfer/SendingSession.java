@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One receiver: from waiting for him to the last byte. */
+/** The sender's session with one receiver, from the key exchange to the last byte. */
 final class SendingSession implements AutoCloseable {
 
-    /** One whose connection broke has so long to come back: he may notice only by the silence. */
+    /** The time that a disconnected receiver has to return. It may notice the failure only through its idle timeout. */
     private static final Duration RETURNS_WITHIN = SealedPipe.SILENT_FOR.plusSeconds(15);
 
     private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
@@ -45,7 +45,7 @@ final class SendingSession implements AutoCloseable {
     private volatile String way = "";
     private volatile @Nullable Pipe pipe;
     private volatile boolean abandoned;
-    /** What was done at the last look; −1 where something has moved since the one before. */
+    /** The progress at the last stall check, or −1 before the first one. */
     private long seen = -1;
 
     private boolean stuck;
@@ -73,24 +73,24 @@ final class SendingSession implements AutoCloseable {
         return active && !over;
     }
 
-    /** Whether something is on its way to the receiver, or has been until a moment ago. */
+    /** Returns whether data is being transferred to the receiver, or was until a moment ago. */
     boolean isConnected() {
         return isActive() && connected;
     }
 
-    /** Whether nothing has moved since this was asked last. */
+    /** Returns whether there was no progress since the last call. */
     boolean isStuck() {
         stuck = isActive() && done == seen;
         seen = done;
         return stuck;
     }
 
-    /** What {@link #isStuck} said last, or whether the connection is known to have ended. */
+    /** Returns the last result of {@link #isStuck}, or true if the connection is known to have ended. */
     boolean wasStuck() {
         return (stuck || cutOff) && isActive();
     }
 
-    /** The receiver has come back another way. */
+    /** Aborts this session, because the receiver has returned in another one. */
     void abandon() {
         abandoned = true;
         Pipe present = pipe;
@@ -99,7 +99,7 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    /** Whether somebody has come, and is not done. */
+    /** Returns whether a receiver has arrived and has not finished. */
     boolean hasPartner() {
         return met && !over;
     }
@@ -202,10 +202,12 @@ final class SendingSession implements AutoCloseable {
     private static void awaitAnswer(Talk talk) {
         Map<?, ?> answer = talk.hear();
         if (answer.containsKey("offer")) {
-            throw new PeerException(PeerException.Code.RESET, "the other side sends, too; one of the two has to get");
+            throw new PeerException(
+                    PeerException.Code.RESET, "the other side is also sending; one of the two must run get");
         }
         if (!(answer.get("answer") instanceof Map<?, ?>)) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the other side does not say whether it wants it");
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL, "the other side neither accepted nor rejected the offer");
         }
     }
 
@@ -221,9 +223,9 @@ final class SendingSession implements AutoCloseable {
                 : new Offer.Folder(listing.name(), zip.bytes(), listing.bytes(), listing.files());
     }
 
-    // ---- to programs of magic-wormhole
+    // ---- to a magic-wormhole receiver
 
-    /** Where the bytes come from. */
+    /** The source of the bytes. */
     private interface Source {
         int read(byte[] into, int length);
     }
@@ -244,7 +246,7 @@ final class SendingSession implements AutoCloseable {
         for (long sent = 0; sent < total; ) {
             int count = source.read(block, (int) Math.min(block.length, total - sent));
             if (sent + count == total) {
-                // Who has the last byte takes the file for good.
+                // A receiver that has the last byte treats the file as final.
                 checkUnchanged(contents);
             }
             hash.update(block, 0, count);
@@ -258,11 +260,12 @@ final class SendingSession implements AutoCloseable {
         }
         pipe.close();
         if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
-            throw new PeerException(PeerException.Code.RESET, "the receiver does not say that it has everything");
+            throw new PeerException(PeerException.Code.RESET, "the receiver did not confirm the transfer");
         }
         if (told.get("sha256") instanceof String theirs
                 && !theirs.equals(hash.end().hex())) {
-            throw new PeerException(PeerException.Code.RESET, "the receiver has got something else than was sent");
+            throw new PeerException(
+                    PeerException.Code.RESET, "the receiver's checksum does not match the data that was sent");
         }
     }
 
@@ -272,27 +275,27 @@ final class SendingSession implements AutoCloseable {
         });
     }
 
-    // ---- to Starling
+    // ---- to a Starling receiver
 
-    /** What becomes of a receiver with Starling. */
+    /** An event of a Starling receiver's connection. */
     private sealed interface Visit {
-        /** He has come. */
+        /** The receiver has connected. */
         record Began() implements Visit {}
 
-        /** He has everything. */
+        /** The receiver has everything. */
         record Served() implements Visit {}
 
-        /** He was cut off. */
+        /** The connection has failed. */
         record Broke(PeerException why) implements Visit {}
 
-        /** He has left the plain connection unused, as one does who has a stream already. */
+        /** The receiver did not use the TCP connection, typically because it already has a stream. */
         record Declined(PeerException why) implements Visit {}
 
-        /** There is no plain connection. */
+        /** No TCP connection could be established. */
         record NoWay(PeerException why) implements Visit {}
     }
 
-    /** A receiver who comes by the way that he has found first, and perhaps again by streams. */
+    /** Accepts a receiver's first connection, of either kind, and its reconnections over streams. */
     private final class Arrivals {
         private final Partner partner;
         private final Transit transit;
@@ -306,10 +309,10 @@ final class SendingSession implements AutoCloseable {
             this.partner = partner;
         }
 
-        /** On a thread of whoever brings the pipe; returns whether he has everything. */
+        /** Serves the receiver on the calling thread, and returns whether it has everything. */
         boolean serve(Pipe pipe) {
             if (!active || !busy.compareAndSet(false, true)) {
-                // He comes again only where his connection has ended, which we have not seen; his next attempt is
+                // A receiver reconnects only after its connection has ended, so abort the old one. Its next attempt is
                 // served.
                 Pipe before = SendingSession.this.pipe;
                 if (before != null) {
@@ -340,9 +343,9 @@ final class SendingSession implements AutoCloseable {
             return end instanceof Visit.Served;
         }
 
-        /** Waits until the receiver has everything, or has not come back. */
+        /** Blocks until the receiver has everything, or has failed to return. */
         void await(Bytes ticket, Supplier<Pipe> plain) {
-            host.apart("giving plainly", () -> plainly(ticket, plain));
+            host.apart("sending over TCP", () -> plainly(ticket, plain));
             Optional<Visit> next = Optional.of(visits.next());
             boolean here = false;
             Optional<PeerException> gone = Optional.empty();
@@ -366,7 +369,7 @@ final class SendingSession implements AutoCloseable {
                     }
                     case Visit.Declined(PeerException why) -> gone = gone.or(() -> Optional.of(why));
                     case Visit.NoWay(PeerException why) -> {
-                        // Unless he has come by a stream.
+                        // This is not a failure if the receiver has connected by a stream.
                         if (!here && gone.isEmpty()) {
                             throw why;
                         }
@@ -397,7 +400,7 @@ final class SendingSession implements AutoCloseable {
             }
             try {
                 if (!Bytes.wrap(found.readExactly(ticket.length())).equals(ticket)) {
-                    throw new PeerException(PeerException.Code.PROTOCOL, "the receiver talks nonsense");
+                    throw new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a wrong ticket");
                 }
             } catch (PeerException unused) {
                 found.abort();
@@ -412,7 +415,7 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    /** Tells whoever is getting it that there is no more. */
+    /** Cancels the session, and sends the reason to a receiver that is present. */
     void giveUp(String reason) {
         Meeting present = meeting;
         if (present != null && hasPartner()) {
@@ -426,7 +429,7 @@ final class SendingSession implements AutoCloseable {
     public void close() {
         Meeting present = meeting;
         if (present != null && !over) {
-            host.apart("closing a meeting", present::close);
+            host.apart("closing the mailbox", present::close);
         }
     }
 }

@@ -6,61 +6,71 @@ import java.util.BitSet;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Where files go that somebody gets. */
+/**
+ * The destination of an incoming transfer. {@code dev.starling.net.files} implements it for a folder on disk. Its
+ * methods may block on the disk.
+ */
 public interface Store {
-    /** How many bytes have room; empty where that is not known. */
+    /** Returns the free space in bytes, or empty if it is unknown. */
     OptionalLong free();
 
     /**
-     * Begins to take, or goes on where an earlier attempt at the same has ended.
+     * Starts a download, or resumes an earlier one of the same content.
      *
-     * @throws dev.starling.peer.PeerException with STORAGE where that cannot be, with the reason for people
+     * @throws dev.starling.peer.PeerException with {@code STORAGE} and a human-readable reason if that is not possible
      */
     Part part(Listing listing);
 
     /**
-     * The same, in pieces of another length.
+     * Like {@link #part(Listing)}, with another piece size.
      *
-     * @param pieceBytes the length of each but the last
+     * @param listing the files to download
+     * @param pieceBytes the size of every piece but the last
+     * @throws PeerException with {@code UNSUPPORTED} in the default implementation
      */
     default Part part(Listing listing, int pieceBytes) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this place takes pieces of one length only");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED, "this store supports only the listing's own piece size");
     }
 
     /**
-     * Begins to take a folder that comes as a zip file.
+     * Starts the download of a folder that arrives as a zip file.
      *
-     * @param bytes of the zip file
-     * @param contentBytes of the files in it, as the sender says
+     * @param name the name of the folder
+     * @param bytes the size of the zip file
+     * @param contentBytes the total size of the files in it, according to the sender
      */
     Part zipped(String name, long bytes, long contentBytes);
 
-    /** What is there of something. Used from several threads. */
+    /**
+     * A partial download. Positions are byte offsets in the concatenation of all files. An implementation must be
+     * thread-safe, and throws a {@link PeerException} with {@code STORAGE} if the disk fails.
+     */
     interface Part extends AutoCloseable {
-        /** The pieces that an earlier attempt has written, as far as this can tell. */
+        /** Returns the pieces that an earlier attempt is believed to have written. The caller verifies them. */
         BitSet present();
 
-        /** Writes into the row of all files. */
+        /** Writes bytes at a position. */
         void write(long position, byte[] from, int offset, int length);
 
-        /** The same for what remains of a buffer, which is left as it is. A direct one spares files a copy. */
+        /** Writes the remaining bytes of a buffer without changing its position. A direct buffer avoids a copy. */
         default void write(long position, ByteBuffer from) {
             byte[] bytes = new byte[from.remaining()];
             from.get(from.position(), bytes);
             write(position, bytes, 0, bytes.length);
         }
 
-        /** Reads what was written. */
+        /** Reads bytes that were written before. */
         void read(long position, byte[] into, int offset, int length);
 
-        /** The same into what remains of a buffer, whose position stays. */
+        /** Fills the remaining space of a buffer without changing its position. */
         default void read(long position, ByteBuffer into) {
             byte[] bytes = new byte[into.remaining()];
             read(position, bytes, 0, bytes.length);
             into.put(into.position(), bytes);
         }
 
-        /** A piece is there as a whole; a later attempt need not get it again. */
+        /** Records that a piece is complete, so that a later attempt need not download it again. */
         void has(int piece);
 
         /** Sets the nine permission bits that the listing's folder gets when it is finished; 0 means that they are unknown. */
@@ -70,13 +80,13 @@ public interface Store {
         default void reportChanges(Consumer<String> to) {}
 
         /**
-         * All is there: it takes its name, and can be read as before.
+         * Completes the download and gives it its final name. It can still be read afterwards.
          *
-         * @return where it is, for people
+         * @return a human-readable description of where it was saved
          */
         String finish();
 
-        /** Nothing more is written; what is there stays for a later attempt, unless it was finished. */
+        /** Closes the files. An unfinished download is kept for a later attempt. */
         @Override
         void close();
     }

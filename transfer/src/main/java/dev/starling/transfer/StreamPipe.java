@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Stream;
 
-/** A stream of libp2p. */
+/** A pipe over a libp2p stream. */
 record StreamPipe(Stream stream) implements Pipe {
     @Override
     public int read(byte[] into, int offset, int length) {

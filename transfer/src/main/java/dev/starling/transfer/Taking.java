@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Gets all from a sender who has Starling, too, and pieces from others who are getting it. */
+/**
+ * Receives the files from a Starling sender, and fetches pieces from other receivers when the sender refers to them.
+ */
 final class Taking {
     static final int ID_BYTES = 16;
     private static final int HASHES_AT_ONCE = 2;
@@ -64,10 +66,10 @@ final class Taking {
     }
 
     /**
-     * Talks until all is there.
+     * Runs the protocol until all pieces are saved.
      *
-     * @return where it is
-     * @throws PeerException where it does not come to that; what has come stays for the next attempt
+     * @return a description of where the data was saved
+     * @throws PeerException if the transfer fails; the received pieces are kept for the next attempt
      */
     String from(Pipe pipe, Offered.Files offered) {
         Wire wire = new Wire(pipe);
@@ -79,13 +81,13 @@ final class Taking {
         Listing listing = decoded(first, Listing::decode);
         int folderMode = decoded(first, Listing::folderMode);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender gives something else than was offered");
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing does not match its offer");
         }
-        // The person has agreed to the offer, and the disk has room for that.
+        // The user accepted the offered size, and the free space was checked for it.
         if (listing.bytes() != offered.bytes() || listing.files() != offered.files()) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
-                    "the sender gives " + listing.bytes() + " bytes in " + listing.files() + " files, and has offered "
+                    "the sender lists " + listing.bytes() + " bytes in " + listing.files() + " files, but offered "
                             + offered.bytes() + " in " + offered.files());
         }
         pieces = listing.pieces();
@@ -98,13 +100,13 @@ final class Taking {
             keptBytes = right.stream().mapToLong(listing::bytesOf).sum();
             hasBytes.set(keptBytes);
             if (kept > 0) {
-                options.notes().accept("going on from " + 100 * keptBytes / listing.bytes() + " %");
+                options.notes().accept("resuming from " + 100 * keptBytes / listing.bytes() + " %");
             }
             Fellows.Held held = fellows.hold(id, listing, part, right);
             try {
                 take(wire, listing, part, held);
             } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "the sender talks nonsense", nonsense);
+                throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent a malformed message", nonsense);
             } finally {
                 fellows.release(id);
             }
@@ -114,7 +116,7 @@ final class Taking {
                 wire.write(Wire.DONE, new byte[0]);
                 pipe.close();
             } catch (PeerException senderGone) {
-                // It is in its place all the same.
+                // The data is saved, even though the confirmation failed.
                 pipe.abort();
             }
             return where;
@@ -126,11 +128,11 @@ final class Taking {
             return decoder.apply(Arrays.copyOfRange(message, ID_BYTES, message.length));
         } catch (IllegalArgumentException wrong) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the sender's listing makes no sense: " + wrong.getMessage(), wrong);
+                    PeerException.Code.PROTOCOL, "the sender's listing is invalid: " + wrong.getMessage(), wrong);
         }
     }
 
-    /** Of the pieces that an earlier attempt has left; the sender says which are right. */
+    /** Sends the hashes of the pieces from an earlier attempt. The sender responds with the ones that are correct. */
     private static void tellHashes(Wire wire, Listing listing, Store.Part part) {
         BitSet present = part.present();
         PieceHashes hashes = new PieceHashes(listing, part::read);
@@ -161,7 +163,7 @@ final class Taking {
                             || (at > 0 && piece != begun)
                             || length > listing.bytesOf(piece) - at) {
                         throw new PeerException(
-                                PeerException.Code.PROTOCOL, "the sender gives a piece that there is not");
+                                PeerException.Code.PROTOCOL, "the sender sent a piece that does not exist");
                     }
                     part.write(
                             (long) piece * listing.pieceBytes() + at,
@@ -184,12 +186,12 @@ final class Taking {
                     if (has.get() < pieces) {
                         throw new PeerException(
                                 PeerException.Code.PROTOCOL,
-                                "the sender ends after " + has.get() + " of " + pieces + " pieces");
+                                "the sender stopped after " + has.get() + " of " + pieces + " pieces");
                     }
                     return;
                 }
                 default ->
-                    throw new PeerException(PeerException.Code.PROTOCOL, "the sender says what only a receiver does");
+                    throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent an unexpected message");
             }
         }
     }
@@ -219,12 +221,12 @@ final class Taking {
             }
         }
         if (piece < 0 || piece >= pieces) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender tells of a piece that there is not");
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender referred to a piece that does not exist");
         }
         int wanted = piece;
         Bytes expected = hash;
         PeerId from = PeerId.of(peer);
-        host.apart("a piece from a fellow", () -> {
+        host.apart("piece from another receiver", () -> {
             try {
                 byte[] content = fellows.fetch(machine, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
@@ -239,7 +241,7 @@ final class Taking {
             try {
                 wire.write(Wire.MISSED, wanted, from.bytes().shared());
             } catch (PeerException over) {
-                // The sender is gone, too, which the thread that reads learns.
+                // The sender is gone too, which the reading thread reports.
             }
         });
     }

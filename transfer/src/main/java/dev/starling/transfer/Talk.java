@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the two sides say to each other by way of the mailbox server, for the thread that waits for it. */
+/** The blocking view of the encrypted messages that the two sides exchange through the mailbox server. */
 final class Talk {
-    /** Beside an error: the receiver means to come again. */
+    /** A field beside an error, which means that the receiver intends to return. */
     static final String LATER = "later";
-    /** The receiver has everything; his last word on the connection may have been lost. */
+    /** A field that confirms the transfer, in case the receiver's last message on the data connection was lost. */
     static final String DONE = "done";
 
-    /** The other side knows the code. */
+    /** The result of a successful key exchange. */
     record Agreed(WormholeKeys keys, Optional<Partner> partner) {}
 
     private final Meeting meeting;
@@ -31,34 +31,38 @@ final class Talk {
     private boolean givenUp;
     private boolean waitingTold;
 
-    /** @param named told of a new code */
+    /**
+     * Creates the channel.
+     *
+     * @param named called with a newly allocated code
+     */
     Talk(Meeting meeting, TransferOptions options, Consumer<Code> named) {
         this.meeting = meeting;
         this.options = options;
         this.named = named;
     }
 
-    /** The same person's next one, who is not told everything once more. */
+    /** Returns a channel for the next session, which does not repeat notices that the user has seen. */
     Talk at(Meeting next) {
         Talk talk = new Talk(next, options, named);
         talk.waitingTold = waitingTold;
         return talk;
     }
 
-    /** Whether {@link #hear(Duration)} has learnt that. */
+    /** Returns whether {@link #hear(Duration)} has seen that the other side cancelled. */
     boolean hasGivenUp() {
         return givenUp;
     }
 
-    /** Where the other side says that it is reached; as far as it has. */
+    /** Returns the transit hints that the other side has sent so far. */
     Hints theirs() {
         return theirs;
     }
 
     /**
-     * Waits for the other side.
+     * Blocks until the key exchange with the other side has succeeded.
      *
-     * @throws PeerException where there will be none, or the person sees that it is somebody else
+     * @throws PeerException if it fails
      */
     Agreed agree() {
         while (true) {
@@ -69,7 +73,7 @@ final class Talk {
                     if (!waitingTold) {
                         options.notes()
                                 .accept(
-                                        "nobody offers anything by this code now: not yet, not any more, or its number is mistyped; waiting");
+                                        "waiting for the sender; it has not started, has already stopped, or the code's number is mistyped");
                     }
                     waitingTold = true;
                 }
@@ -86,25 +90,27 @@ final class Talk {
         }
     }
 
-    /** What is performed before, or comes later. */
+    /** Rejects an output that the session handles itself, or that can occur only later. */
     private static void unexpected(WormholeOutput output) {
-        throw new IllegalStateException("not before the other side is there: " + output);
+        throw new IllegalStateException("unexpected output before the key exchange: " + output);
     }
 
-    /** Whether the person sees the same as the one on the other side; otherwise the other side is told. */
+    /**
+     * Asks the user to compare the verifier. If the user rejects it, this method notifies the other side and throws.
+     */
     void verify(WormholeKeys keys, Consumer<String> refusal) {
         Bytes verifier = keys.verifier();
         if (!options.verified().test(verifier.hex())) {
             refusal.accept("sender rejected verification check, abandoned transfer");
             throw new PeerException(
-                    PeerException.Code.RESET, "the other side is not who it should be; nothing was given");
+                    PeerException.Code.RESET, "the verification numbers do not match; nothing was transferred");
         }
     }
 
     /**
-     * Waits for the next message of the other side that is about more than where it is.
+     * Blocks until the next message that is not a transit hint.
      *
-     * @throws PeerException with RESET where it gives up, with BUSY where it may come again
+     * @throws PeerException with {@code RESET} if the other side cancels, or {@code BUSY} if it may return
      */
     Map<?, ?> hear() {
         while (true) {
@@ -113,7 +119,7 @@ final class Talk {
                     throw new PeerException(
                             message.containsKey(LATER) ? PeerException.Code.BUSY : PeerException.Code.RESET,
                             error.equals("transfer rejected")
-                                    ? "the other side does not want it"
+                                    ? "the other side rejected the transfer"
                                     : "the other side says: " + error);
                 }
                 Optional<Hints> hints = Hints.of(message);
@@ -126,9 +132,9 @@ final class Talk {
     }
 
     /**
-     * Waits so long for a message; an empty one where none comes.
+     * Waits for a message, and returns an empty one after the timeout.
      *
-     * @throws PeerException with CLOSED where the other side gives up meanwhile
+     * @throws PeerException with {@code CLOSED} if the other side cancels
      */
     Map<?, ?> hear(Duration within) {
         if (!(meeting.told().next(within).orElse(null) instanceof WormholeOutput.Heard(Map<?, ?> message))) {
@@ -142,9 +148,9 @@ final class Talk {
     }
 
     /**
-     * Takes in what has come, without waiting.
+     * Processes the messages that have arrived, without blocking.
      *
-     * @throws PeerException with CLOSED where the other side has given up
+     * @throws PeerException with {@code CLOSED} if the other side has cancelled
      */
     void check() {
         for (Map<?, ?> message = hear(Duration.ZERO); !message.isEmpty(); message = hear(Duration.ZERO)) {
@@ -164,7 +170,7 @@ final class Talk {
                         },
                         reason);
             case WormholeOutput.Closed closed ->
-                throw new PeerException(PeerException.Code.CLOSED, "the transfer was given up");
+                throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
             case WormholeOutput told -> told;
         };
     }

@@ -15,10 +15,10 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Keeps the other side from sending us to services of this machine. Addresses of the local network are dialed: that is how two in one
- * home meet.
+ * Keeps the other side from directing this peer to loopback services. Addresses in the local network are allowed,
+ * because two peers behind one NAT connect by them.
  *
- * @param open whether the user has named a mailbox server on this machine, so that the other side may well be here
+ * @param open whether loopback is allowed because the user named a mailbox server on this machine
  */
 record ThisMachine(boolean open) {
     /** The other side's own address is unknown, so its addresses are checked as if a peer at one of these had supplied them. */
@@ -30,7 +30,7 @@ record ThisMachine(boolean open) {
         return new ThisMachine(isIt(Objects.requireNonNullElse(server.getHost(), "")));
     }
 
-    /** Whether a host that the other side names is left alone. */
+    /** Returns whether a host that the other side names must not be dialed. */
     boolean refuses(String host) {
         return !open && isIt(host);
     }

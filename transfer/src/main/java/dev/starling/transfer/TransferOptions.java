@@ -8,11 +8,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** How two who share a code find each other. Both sides have to use the same mailbox server. */
+/**
+ * The options of a transfer. Both sides must use the same mailbox server. An instance is not thread-safe, and must not
+ * be changed after the transfer has started.
+ */
 public final class TransferOptions {
     /** The default server of magic-wormhole's programs. Starling tries its TLS address on port 443 first, and then this one. */
     public static final URI PUBLIC_SERVER = URI.create("ws://relay.magic-wormhole.io:4000/v1");
-    /** The relay of these programs. */
+    /** The default transit relay of magic-wormhole's programs. */
     public static final Hints.Place PUBLIC_RELAY = new Hints.Place("transit.magic-wormhole.io", 4001);
 
     private static final URI PUBLIC_SERVER_TLS = URI.create("wss://relay.magic-wormhole.io/v1");
@@ -27,58 +30,69 @@ public final class TransferOptions {
     private Predicate<String> verified = verifier -> true;
     private Consumer<String> notes = note -> {};
 
-    /** With the defaults. */
+    /** Creates the default options. */
     public TransferOptions() {}
 
-    /** The mailbox server: {@code ws://HOST:PORT/v1}. */
+    /** Sets the mailbox server, as {@code ws://HOST:PORT/v1}. The default is {@link #PUBLIC_SERVER}. */
     public TransferOptions server(URI value) {
         server = value;
         return this;
     }
 
-    /** Where bytes go that find no direct way; they are sealed. Empty for none. */
+    /**
+     * Sets the transit relay, which forwards the encrypted data if there is no direct connection. An empty value
+     * disables it. The default is {@link #PUBLIC_RELAY}.
+     */
     public TransferOptions relay(Optional<Hints.Place> value) {
         relay = value;
         return this;
     }
 
-    /** A code that the people have agreed on already. */
+    /** Makes the sender use this code instead of generating one. */
     public TransferOptions code(Code value) {
         code = Optional.of(value);
         return this;
     }
 
-    /** Who gives it, for the person on the other side: such as the name of this computer. Only Starling shows it. */
+    /** Sets the sender's name that the receiving user sees, such as the host name. Only Starling shows it. */
     public TransferOptions from(String value) {
         from = value;
         return this;
     }
 
-    /** How many words a new code has: each makes it 256 times harder to guess, and longer to say. */
+    /**
+     * Sets the number of words in a generated code, from 1 to 16. The default is 2. Each word makes the code 256 times
+     * harder to guess.
+     */
     public TransferOptions words(int value) {
         words = value;
         return this;
     }
 
-    /** How many may get it with the same code; they pass pieces on to each other. */
+    /**
+     * Sets the number of receivers that may use the code. The default is 1. Receivers exchange pieces with each other.
+     */
     public TransferOptions receivers(int value) {
         receivers = value;
         return this;
     }
 
-    /** Whether a port is opened for the other side to come in. */
+    /** Sets whether to listen on a TCP port for a direct connection from the other side. The default is true. */
     public TransferOptions listens(boolean value) {
         listens = value;
         return this;
     }
 
-    /** Asks the person whether both sides see the same text, before anything is given; on a thread that may wait. */
+    /**
+     * Sets a callback that asks the user whether both sides show the same verification text. It runs before any data is
+     * transferred, and it may block. False cancels the transfer.
+     */
     public TransferOptions verified(Predicate<String> value) {
         verified = value;
         return this;
     }
 
-    /** Takes sentences for people, on any thread. */
+    /** Sets a callback for human-readable status messages. It is called on any thread. */
     public TransferOptions notes(Consumer<String> value) {
         notes = value;
         return this;

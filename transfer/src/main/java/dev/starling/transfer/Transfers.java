@@ -15,27 +15,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Sends files to whoever has a short code, and gets them by one. The other side may have Starling or any program of magic-wormhole's; between two
- * Starlings a transfer goes on where it broke off, and several receivers of one code pass pieces on to each other.
+ * Sends and receives files by a short code. The other side may be Starling or any magic-wormhole program. Between two
+ * Starlings, an interrupted transfer resumes, and several receivers of one code exchange pieces. This class is
+ * thread-safe.
  *
- * {@snippet :
+ * <pre>{@code
  * Sending sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {});
- * tell(sending.code());
+ * System.out.println(sending.code());
  * sending.await();
- * }
+ * }</pre>
  */
 public final class Transfers {
     static final String PROTOCOL = "/starling/transfer/1.0.0";
     private static final int TICKET_BYTES = 32;
     private static final Duration TICKET_WITHIN = Duration.ofSeconds(30);
 
-    /** So that there is one for each host. */
+    /** Registers the instance with its host, so that each host has only one. */
     private record Joined(Transfers transfers) implements HostProtocol {}
 
     private final Peer peer;
     private final ProtocolHost host;
     private final Fellows fellows;
-    /** Those who have been told to come for something; one peer may come for several things at once. */
+    /**
+     * The receivers that are expected to open a stream, by peer and ticket. One peer may receive several transfers at
+     * once.
+     */
     private final Map<PeerId, Map<Bytes, Consumer<Pipe>>> expected = new ConcurrentHashMap<>();
 
     private Transfers(Peer peer, ProtocolHost host) {
@@ -46,7 +50,7 @@ public final class Transfers {
         peer.handle(Fellows.PROTOCOL, fellows::serve);
     }
 
-    /** Those of a peer; the same each time. */
+    /** Returns the instance of a peer. The first call adds the transfer protocols to the peer. */
     public static synchronized Transfers on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
         return host.joined(Joined.class).map(Joined::transfers).orElseGet(() -> {
@@ -56,17 +60,17 @@ public final class Transfers {
         });
     }
 
-    /** Gives a file or a folder. */
+    /** Starts sending a file or a folder in the background. The contents are closed when the transfer ends. */
     public Sending send(Contents contents, Consumer<? super TransferOptions> options) {
         return Sending.begin(this, new Gift.Files(contents), set(options));
     }
 
-    /** Gives a text, which the other side sees at once. */
+    /** Starts sending a text in the background. The receiver gets it with the offer. */
     public Sending send(String text, Consumer<? super TransferOptions> options) {
         return Sending.begin(this, new Gift.Text(text), set(options));
     }
 
-    /** Gets what somebody gives by this code. */
+    /** Starts receiving by a code. This call does not block; continue with {@link Getting#offered()}. */
     public Getting get(Code code, Consumer<? super TransferOptions> options) {
         return new Getting(this, code, set(options));
     }
@@ -89,12 +93,15 @@ public final class Transfers {
         return fellows;
     }
 
-    /** What a receiver says first on his stream: of which meeting it is. Only the two who have met know it. */
+    /**
+     * Returns the ticket that a receiver sends first on its stream. It identifies the key exchange, and only its two
+     * sides know it.
+     */
     static Bytes ticket(WormholeKeys keys) {
         return Bytes.wrap(keys.derive(PROTOCOL));
     }
 
-    /** Whoever proves to be this peer and has the ticket is served by {@code session}, on a thread that may wait. */
+    /** Registers a handler for streams from this authenticated peer with this ticket. The handler may block. */
     void expect(PeerId who, Bytes ticket, Consumer<Pipe> session) {
         expected.compute(who, (same, sessions) -> {
             Map<Bytes, Consumer<Pipe>> all = sessions == null ? new ConcurrentHashMap<>() : sessions;
@@ -118,7 +125,7 @@ public final class Transfers {
             stream.reset();
             throw new PeerException(
                     PeerException.Code.RESET,
-                    "nobody waits for " + stream.connection().remote());
+                    "no transfer is waiting for " + stream.connection().remote());
         }
         session.accept(new StreamPipe(stream));
     }

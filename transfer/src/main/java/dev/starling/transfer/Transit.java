@@ -25,14 +25,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Finds one plain connection with the other side, as magic-wormhole's programs do: both listen and dial all places that they know, a relay a moment later, and the
- * sender chooses.
+ * Establishes one TCP connection by magic-wormhole's transit protocol. Both sides listen and dial all hints, then the
+ * relays after a delay, and the sender selects one connection.
  */
 final class Transit implements AutoCloseable {
     static final String BY_RELAY = "by way of the relay ";
 
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
-    /** Between two Starlings: so long libp2p has to get through their NATs. */
+    /** The delay before relays between two Starlings, which leaves libp2p time for hole punching. */
     private static final Duration RELAYS_AFTER_LIBP2P = Duration.ofSeconds(8);
 
     private static final Duration GREETING_WITHIN = Duration.ofSeconds(60);
@@ -44,7 +44,7 @@ final class Transit implements AutoCloseable {
     private final Optional<Hints.Place> relay;
     private final ThisMachine machine;
     private final MessageQueue<PlainPipe> found;
-    /** The same on all connections by way of a relay. */
+    /** The random id of this side, which is the same on all relay connections. */
     private final Bytes side;
 
     private final List<Listening> listenings = new ArrayList<>();
@@ -52,7 +52,7 @@ final class Transit implements AutoCloseable {
     private final List<PlainPipe> greeted = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<String> reasons = new CopyOnWriteArrayList<>();
     private final AtomicBoolean chosen = new AtomicBoolean();
-    /** Who comes in before the keys are known waits for them. */
+    /** Inbound connections wait for these keys. */
     private final Pending<TransitKeys> keys;
 
     private volatile boolean closed;
@@ -73,13 +73,13 @@ final class Transit implements AutoCloseable {
                     listenings.add(
                             host.listenPlainly(Multiaddr.parse(any), link -> accepted(link, Pipe.DIRECTLY, false)));
                 } catch (PeerException without) {
-                    // Such as a machine without IPv6: the other one is enough, and dialing is left.
+                    // The machine may lack IPv6, for example. The other listener and dialing still work.
                 }
             }
         }
     }
 
-    /** Random bytes, which only the home loop has. */
+    /** Returns random bytes from the host's event loop, which owns the random source. */
     static Bytes drawn(ProtocolHost host, int length) {
         Pending<Bytes> drawn = host.pending();
         host.home().execute(() -> {
@@ -90,13 +90,13 @@ final class Transit implements AutoCloseable {
         return drawn.await(MessageQueue.FOREVER).orElseThrow();
     }
 
-    /** Where the other side may come in. */
+    /** Returns the addresses at which the other side can connect. */
     Hints hints() {
         List<Endpoint> all = listenings.stream()
                 .flatMap(listening -> listening.addresses().stream())
                 .flatMap(address -> address.endpoint().stream())
                 .toList();
-        // This machine's own address is of use to nobody else.
+        // A loopback address is useless to another machine.
         List<Endpoint> outside =
                 all.stream().filter(at -> !at.ip().isLoopback()).toList();
         return new Hints(
@@ -109,18 +109,18 @@ final class Transit implements AutoCloseable {
     }
 
     /**
-     * Waits for the connection with a program of magic-wormhole.
+     * Blocks until there is a connection to a magic-wormhole program.
      *
-     * @throws PeerException with UNREACHABLE and what came of each attempt
+     * @throws PeerException with {@code UNREACHABLE} and the result of each attempt
      */
     RecordPipe connect(TransitKeys with, Hints theirs, Duration atMost) {
         return new RecordPipe(find(with, theirs, relaysAfter(theirs), atMost), with, sender);
     }
 
     /**
-     * The same with another Starling.
+     * Blocks until there is a connection to another Starling.
      *
-     * @param byLibp2p whether the sender may be reached that way too, which is better than a relay
+     * @param byLibp2p whether the sender may also be reachable by libp2p, which is preferred to a relay
      */
     Pipe connect(WormholeKeys with, Hints theirs, boolean byLibp2p, Duration atMost) {
         Duration relaysAfter = byLibp2p ? RELAYS_AFTER_LIBP2P : relaysAfter(theirs);
@@ -139,21 +139,22 @@ final class Transit implements AutoCloseable {
             return taken(early.get());
         }
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "no plain connection is wanted any more");
+            throw new PeerException(PeerException.Code.CLOSED, "the TCP connection is no longer needed");
         }
         List<Hints.Place> relays = new ArrayList<>(theirs.relays());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
         if (relaysAfter.isZero() && relays.isEmpty() && listenings.isEmpty()) {
             throw new PeerException(
-                    PeerException.Code.UNREACHABLE, "no way to the other side: neither listens, and there is no relay");
+                    PeerException.Code.UNREACHABLE,
+                    "cannot connect to the other side: neither side listens, and there is no relay");
         }
         relays.forEach(place -> dial(place, true));
         return found.next(atMost)
                 .map(this::taken)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.UNREACHABLE,
-                        "no way to the other side: "
-                                + (reasons.isEmpty() ? "nobody came" : String.join("; ", reasons))));
+                        "cannot connect to the other side: "
+                                + (reasons.isEmpty() ? "it did not connect in time" : String.join("; ", reasons))));
     }
 
     private PlainPipe taken(PlainPipe pipe) {
@@ -170,7 +171,7 @@ final class Transit implements AutoCloseable {
         try {
             address = address(place);
         } catch (IllegalArgumentException wrong) {
-            reasons.add(place + " is no address");
+            reasons.add(place + " is not a valid address");
             return;
         }
         Dialing.Failure failure = (code, reason) -> {
@@ -202,7 +203,7 @@ final class Transit implements AutoCloseable {
 
     private LinkHandler reached(Link link, Hints.Place place, boolean relayed) {
         if (!isOwnRelay(place) && machine.refuses(link.remoteAddress())) {
-            // What a name stands for is known only now; nothing is said there.
+            // The resolved address is known only now. The connection is closed before anything is sent.
             refused(place);
             PlainPipe unwanted = new PlainPipe(host, link, "");
             unwanted.abort();
@@ -218,12 +219,12 @@ final class Transit implements AutoCloseable {
         return accepted(link, relayed ? BY_RELAY + place : Pipe.DIRECTLY, relayed);
     }
 
-    /** Whether a connection of ours got through to a place of the other side's own. */
+    /** Returns whether an outbound connection reached one of the other side's direct hints. */
     boolean hasReached() {
         return hasReached;
     }
 
-    /** A relay may be restarting. */
+    /** Dials a relay again, because it may have been restarting. */
     private void dialAgain(Hints.Place relayed) {
         if (!closed && !hasFound) {
             dial(relayed, true);
@@ -273,7 +274,7 @@ final class Transit implements AutoCloseable {
         }
     }
 
-    /** Whether the other side is there, and this connection is the one. */
+    /** Runs the transit handshake, and returns whether this connection was selected. */
     private boolean meets(PlainPipe pipe, boolean relayed) {
         TransitKeys with = keys.await(GREETING_WITHIN).orElse(null);
         if (with == null) {
@@ -305,7 +306,7 @@ final class Transit implements AutoCloseable {
     private static boolean reads(Pipe pipe, String line) {
         byte[] expected = line.getBytes(StandardCharsets.US_ASCII);
         for (byte one : expected) {
-            // One at a time: what somebody else says may be shorter.
+            // Read single bytes, because another program's response may be shorter.
             if (pipe.readExactly(1)[0] != one) {
                 return false;
             }
@@ -313,11 +314,11 @@ final class Transit implements AutoCloseable {
         return true;
     }
 
-    /** Gives up all but the connection that was found; may be said again. */
+    /** Closes everything except the selected connection. It may be called repeatedly. */
     @Override
     public void close() {
         closed = true;
-        keys.fail(new PeerException(PeerException.Code.CLOSED, "nothing is given"));
+        keys.fail(new PeerException(PeerException.Code.CLOSED, "the transfer has ended"));
         dialings.forEach(Dialing::cancel);
         listenings.forEach(Listening::close);
         greeted.forEach(PlainPipe::abort);

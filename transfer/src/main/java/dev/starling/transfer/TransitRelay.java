@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A relay on a peer for transfers that find no direct way, also those of magic-wormhole's programs. It passes on sealed bytes between two who share a secret, and dials
- * nobody.
+ * A transit relay for magic-wormhole transfers that have no direct connection. It forwards encrypted bytes between two
+ * clients that present the same token, and never dials. This class is thread-safe.
  */
 public final class TransitRelay implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 2_000;
@@ -33,7 +33,7 @@ public final class TransitRelay implements AutoCloseable {
     private final Listening listening;
     private final Map<Long, End> ends = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
-    /** Guarded by itself. */
+    /** Guarded by its own monitor. */
     private final RelayDesk desk = new RelayDesk();
 
     private TransitRelay(ProtocolHost host, Multiaddr address, long bytesPerSecond) {
@@ -43,17 +43,18 @@ public final class TransitRelay implements AutoCloseable {
     }
 
     /**
-     * Begins to relay.
+     * Starts a relay.
      *
-     * @param address of TCP, such as {@code /ip4/0.0.0.0/tcp/4001}
-     * @param bytesPerSecond what one side of a pair may send
-     * @throws dev.starling.peer.PeerException with CANNOT_BIND
+     * @param peer the peer whose event loops the relay uses
+     * @param address a TCP address, such as {@code /ip4/0.0.0.0/tcp/4001}
+     * @param bytesPerSecond the rate limit for each side of a pair
+     * @throws dev.starling.peer.PeerException with {@code CANNOT_BIND} if the address cannot be bound
      */
     public static TransitRelay on(Peer peer, Multiaddr address, long bytesPerSecond) {
         return new TransitRelay(ProtocolHost.of(peer), address, bytesPerSecond);
     }
 
-    /** Where it listens. */
+    /** Returns the addresses on which the relay listens. */
     public List<Multiaddr> addresses() {
         return listening.addresses();
     }
@@ -101,16 +102,16 @@ public final class TransitRelay implements AutoCloseable {
         }
     }
 
-    /** One connection. What is not marked otherwise is its loop's. */
+    /** One client connection. Its fields belong to its event loop unless they are marked otherwise. */
     private final class End implements LinkHandler {
         final long number;
         private final Link link;
         private final LinkLoop.Timer timer;
-        /** Read from both loops. */
+        /** The paired connection. Both event loops read it. */
         private volatile @Nullable End other;
 
         private final AtomicLong unsent = new AtomicLong();
-        /** Since when, and how much, in this second. */
+        /** The start of the current one-second interval. The next field counts its bytes. */
         private long secondNs;
 
         private long bytes;
@@ -128,7 +129,7 @@ public final class TransitRelay implements AutoCloseable {
             link.loop().execute(() -> timer.at(link.loop().nowNs() + WAITING_NS_MAX));
         }
 
-        /** It has waited for the other side too long, or rested long enough. */
+        /** Handles the timer: either the wait for a partner has timed out, or the rate limit's pause has ended. */
         private void due() {
             timer.at(Env.NEVER);
             if (other == null) {
@@ -139,7 +140,7 @@ public final class TransitRelay implements AutoCloseable {
             }
         }
 
-        /** From any thread. */
+        /** Writes to this connection, from any thread. */
         void write(ByteBuffer data, boolean last) {
             unsent.addAndGet(data.remaining());
             link.loop().execute(() -> {
@@ -154,7 +155,8 @@ public final class TransitRelay implements AutoCloseable {
         @Override
         public void received(ByteBuffer data) {
             if (!joined) {
-                // Whoever brings two together says so to both before it lets go of the desk: nothing may overtake that.
+                // The pairing thread queues "ok" for both clients before it releases the lock, so no data can overtake
+                // it.
                 synchronized (desk) {
                     if (other == null) {
                         desk.received(number, data).forEach(TransitRelay.this::perform);

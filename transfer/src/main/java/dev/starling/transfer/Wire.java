@@ -6,27 +6,29 @@ import java.util.BitSet;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** How the two sides of a transfer talk: a letter, a length and so many bytes, one behind the other. Several threads may write. */
+/**
+ * The framing of Starling's transfer protocol: a type byte, a 32-bit length and the body. Several threads may write.
+ */
 final class Wire {
-    /** What is given ({@link Listing}), and the id of the transfer for those who pass pieces on. */
+    /** The transfer's id, which receivers use to exchange pieces, followed by the {@link Listing}. */
     static final byte LISTING = 'L';
-    /** Pieces that are there from an earlier attempt: number and SHA-256 of each. */
+    /** The number and SHA-256 hash of each piece that the receiver has from an earlier attempt. */
     static final byte HAVE = 'H';
-    /** The same, and more will follow: the sender checks these meanwhile. */
+    /** Like {@link #HAVE}, but more follow. The sender verifies these meanwhile. */
     static final byte HAVE_SOME = 'S';
-    /** Those of them that are as they should be, as a bit set. */
+    /** The bit set of those pieces that are correct. */
     static final byte CONFIRMED = 'C';
-    /** The next slice of a piece: its number, then the bytes. */
+    /** The next slice of a piece: the piece number, followed by the data. */
     static final byte PIECE = 'P';
-    /** Who has a piece: its number, its SHA-256, the peer and its addresses. */
+    /** A referral: the number and SHA-256 hash of a piece, and the id and addresses of a receiver that has it. */
     static final byte ELSEWHERE = 'E';
-    /** A piece has arrived: its number. */
+    /** The number of a piece that has arrived. */
     static final byte GOT = 'G';
-    /** A piece could not be got from a peer: its number, then the peer. */
+    /** The number of a piece that could not be fetched, followed by the id of the peer that failed. */
     static final byte MISSED = 'M';
-    /** All has been given; then why it is not right, if it is not. */
+    /** The end of the transfer. A non-empty body is the reason why the data is invalid. */
     static final byte END = 'X';
-    /** All is in its place. */
+    /** The receiver has saved everything. */
     static final byte DONE = 'D';
 
     static final int HASH_BYTES = 32;
@@ -34,12 +36,12 @@ final class Wire {
 
     private static final int HEAD_BYTES = 5;
 
-    /** So many stay in a core's cache on their way between disk, cipher and socket; a whole piece does not. */
+    /** The size of a slice. Unlike a whole piece, it stays in a core's cache between disk, cipher and socket. */
     static final int SLICE_BYTES = 256 << 10;
-    /** Where they begin in their message. */
+    /** The offset of the data in a slice's message. */
     static final int SLICE_AT = HEAD_BYTES + Integer.BYTES;
 
-    /** One message; {@code body} begins with a number for those that have one. */
+    /** One message. For types that have a piece number, {@code body} starts with it. */
     record Message(byte kind, ByteBuffer body) {
         byte[] rest() {
             byte[] rest = new byte[body.remaining()];
@@ -52,7 +54,9 @@ final class Wire {
     private final Lock writeLock = new ReentrantLock();
 
     private final Pipe pipe;
-    /** What has come and is not read yet. A message that was written at once comes here without a copy. */
+    /**
+     * The received bytes that have not been read. A message that was written in one call arrives here without a copy.
+     */
     private final ByteBuffer come = ByteBuffer.allocate(SLICE_AT + SLICE_BYTES).limit(0);
 
     Wire(Pipe pipe) {
@@ -63,7 +67,7 @@ final class Wire {
         return pipe;
     }
 
-    /** For one thread. The body is lent until the next message is read. */
+    /** Reads the next message. Only one thread may read, and the body is valid until the next call. */
     Message read() {
         await(HEAD_BYTES);
         byte kind = come.get();
@@ -97,12 +101,13 @@ final class Wire {
         }
     }
 
-    /** The next message, which is of this kind. */
+    /** Reads the next message, which must have this type. */
     Message read(byte kind) {
         Message message = read();
         if (message.kind != kind) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the other side says '" + (char) message.kind + "' out of its turn");
+                    PeerException.Code.PROTOCOL,
+                    "the other side sent an unexpected message of type '" + (char) message.kind + "'");
         }
         return message;
     }
@@ -121,7 +126,12 @@ final class Wire {
         }
     }
 
-    /** @param message has so many bytes of the piece from {@link #SLICE_AT} on, and can be used again afterwards */
+    /**
+     * Writes a slice.
+     *
+     * @param message holds {@code length} bytes of the piece from {@link #SLICE_AT} onwards, and may be reused
+     *     afterwards
+     */
     void writeSlice(int piece, byte[] message, int length) {
         writeLock.lock();
         try {
@@ -144,7 +154,8 @@ final class Wire {
     static BitSet bits(byte[] bytes, int count) {
         BitSet bits = BitSet.valueOf(bytes);
         if (bits.length() > count) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "a piece that there is not");
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL, "the other side confirmed a piece that does not exist");
         }
         return bits;
     }

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
- * A folder as a zip file that is made while it is read: nothing is compressed, so its length is known beforehand, as magic-wormhole's programs want it. Their
- * modes stand where those programs look for them.
+ * Generates the zip file of a folder while it is read. Nothing is compressed, so the size is known in advance, as
+ * magic-wormhole requires. Permissions are stored in the external attributes, where its programs expect them.
  */
 final class ZipStream {
     private static final int LOCAL = 0x04034b50;
@@ -25,7 +25,7 @@ final class ZipStream {
     private static final int END = 0x06054b50;
     private static final long LARGE = 0xffff_ffffL;
     private static final int MANY = 0xffff;
-    /** Names are UTF-8; and checksum and length come behind the content. */
+    /** The flag for UTF-8 names. The next flag means that checksum and size follow the content. */
     private static final int FLAG_UTF8 = 0x0800;
 
     private static final int FLAG_BEHIND = 0x0008;
@@ -57,7 +57,10 @@ final class ZipStream {
         checksums = new int[entries.size()];
     }
 
-    /** A folder that has something in it comes to be by that; wormhole-william makes a file of one that is named. */
+    /**
+     * Omits the entries of non-empty folders. Their contents create them, and wormhole-william would turn such an entry
+     * into a file.
+     */
     private static List<Listing.Entry> withoutFullFolders(List<Listing.Entry> all) {
         Set<String> full = new HashSet<>();
         all.forEach(entry ->
@@ -71,7 +74,7 @@ final class ZipStream {
         return one.bytes() >= LARGE;
     }
 
-    /** How long the whole file is. */
+    /** Returns the size of the whole zip file. */
     long bytes() {
         long all = 0;
         long directory = 0;
@@ -83,7 +86,7 @@ final class ZipStream {
         return all + directory + end(all, directory).length;
     }
 
-    /** The next bytes; −1 at the end. */
+    /** Reads the next bytes, and returns their number or −1 at the end. */
     int read(byte[] into, int offset, int length) {
         while (true) {
             if (head.hasRemaining()) {
@@ -123,7 +126,7 @@ final class ZipStream {
             checksum.reset();
             left = entries.get(entry).bytes();
             ByteBuffer begin = ByteBuffer.wrap(local(entry));
-            // An empty file has no content that would end.
+            // An empty file has no content, so its descriptor follows at once.
             head = left > 0 ? begin : joined(begin.array(), finished());
             return;
         }
@@ -148,7 +151,7 @@ final class ZipStream {
                 .flip();
     }
 
-    // ---- the parts
+    // ---- zip records
 
     private static ByteBuffer little(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);

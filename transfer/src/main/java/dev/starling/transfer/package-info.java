@@ -1,13 +1,18 @@
 /**
- * Files from one peer to others who have a short code: {@link dev.starling.transfer.Transfers}. Others may have Starling or magic-wormhole's program.
+ * Sends files, folders and texts to receivers that know a short code. The other side may be Starling or magic-wormhole.
  *
- * <pre>
- *   Transfers ─┬─ Sending ─ Meeting ── a mailbox server ── Meeting ─ Getting ─┐
- *              │      └ Giving ── Pipe: a stream of libp2p, or Transit ── Taking ┘
- *              └ Flock: who has which piece; receivers give them to each other (Fellows)
- * </pre>
+ * <p>Start with {@link dev.starling.transfer.Transfers}, which creates a {@link dev.starling.transfer.Sending} or a
+ * {@link dev.starling.transfer.Getting}. The two sides exchange keys through a mailbox server, and then send the data
+ * over a libp2p stream or a TCP connection. Several receivers also exchange pieces with each other.
+ * {@link dev.starling.transfer.Contents} and {@link dev.starling.transfer.Store} abstract the disk;
+ * {@code dev.starling.net.files} implements them. The protocol is described in docs/protocol/transfer.md.
  *
- * What is read and written is the world's: {@link dev.starling.transfer.Contents} and {@link dev.starling.transfer.Store}. The wire: docs/protocol/transfer.md.
+ * <pre>{@code
+ * try (Sending sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {})) {
+ *     System.out.println("code: " + sending.code());
+ *     sending.await();
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.transfer;

@@ -8,40 +8,46 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What two people tell each other so that their computers meet: {@code 7-crossover-clockwork}. The number before the first dash says where, all of it together
- * proves who.
+ * A wormhole code, such as {@code 7-crossover-clockwork}. The number before the first dash is the nameplate, which
+ * selects the mailbox. The whole code is the password.
  *
- * @param text as both sides have to have it, letter by letter
+ * @param text the code, which must be identical on both sides
  */
 public record Code(String text) {
     private static final Pattern FORM = Pattern.compile("[0-9]+(-[^ ]*)?");
-    /** What Starling and magic-wormhole print before a code. */
+    /** The labels that Starling and magic-wormhole print before a code. */
     private static final Pattern LABEL = Pattern.compile(
             "(?i)^(\\$ )?((wormhole )?code( is)?:|(\\S*/)?(starling|wormhole\\S*) (get|receive|recv|rx)) *");
 
     private static final int CHARS_MAX = 200;
 
-    /** Checks the form. */
+    /**
+     * Creates a code.
+     *
+     * @throws IllegalArgumentException if the text does not have the form of a code
+     */
     public Code {
         if (!isValid(text)) {
-            throw new IllegalArgumentException("\"" + text
-                    + "\" is no code: one begins with a number, as 7-crossover-clockwork does, and has no spaces");
+            throw new IllegalArgumentException(
+                    "\"" + text
+                            + "\" is not a valid code: a code begins with a number and has no spaces, as in 7-crossover-clockwork");
         }
     }
 
-    /** Whether a text has the form of a code. */
+    /** Returns whether a text has the form of a code. */
     public static boolean isValid(String text) {
         return text.length() <= CHARS_MAX && FORM.matcher(text).matches();
     }
 
-    /** A new one at this place, a word for each byte, which are random. */
+    /** Returns a code with this nameplate and one word for each random byte. */
     public static Code at(String nameplate, byte[] random) {
         return new Code(nameplate + "-" + Words.of(random));
     }
 
     /**
-     * A code as people type it or paste it from a message: in quotes, with its label or command, with spaces in place of dashes, or in capitals. One that somebody has made up himself
-     * stays as it is. A tab behind the beginning of a word stands for its rest, as at magic-wormhole's prompt.
+     * Parses a code as users type or paste it: in quotes, with its label or command, with spaces instead of dashes, or
+     * in capitals. A custom code is left unchanged. A tab after the start of a word completes it, as at
+     * magic-wormhole's prompt.
      */
     public static Code typed(String typed) {
         String literal = Texts.stripped(completed(typed.stripLeading()));
@@ -83,7 +89,7 @@ public record Code(String text) {
         return fitting.getFirst().substring(beginning.length());
     }
 
-    /** Where both sides meet: the number that begins the code. */
+    /** Returns the nameplate: the number at the start of the code. */
     public String nameplate() {
         int dash = text.indexOf('-');
         return dash < 0 ? text : text.substring(0, dash);
@@ -94,12 +100,12 @@ public record Code(String text) {
         return dash < 0 ? List.of() : List.of(code.substring(dash + 1).split("-", -1));
     }
 
-    /** The words that programs choose for a place, counted from 0: those who type a code need not type them to the end. */
+    /** Returns the words that generated codes use at a position, counted from 0, for completion. */
     public static List<String> wordsAt(int place) {
         return Words.at(place);
     }
 
-    /** The places of words that no program chooses. */
+    /** Returns the positions of the words that are not in the word list. */
     private static List<Integer> unknown(String code) {
         List<String> words = words(code);
         List<Integer> places = new ArrayList<>();
@@ -112,8 +118,8 @@ public record Code(String text) {
     }
 
     /**
-     * What was probably meant, where a program chose most of the code and one word has been mistyped. There is one attempt for each code, so it is worth
-     * asking.
+     * Returns the code that was probably meant if exactly one word of a generated code is mistyped. A code allows only
+     * one attempt, so the caller should ask the user.
      */
     public Optional<Code> meant() {
         List<String> words = new ArrayList<>(words(text));

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What two sides say in a mailbox: first how they agree on a key, then what their applications are, then the applications' messages. The server keeps no order and may
- * repeat.
+ * The phases that two sides exchange in a mailbox: the SPAKE2 message, the version message, and then the numbered
+ * application messages. The server may reorder and repeat them.
  */
 final class Conversation {
     private static final String PAKE = "pake";
@@ -32,7 +32,10 @@ final class Conversation {
     private @Nullable WormholeKeys keys;
     private boolean agreed;
 
-    /** What the server has not repeated to us yet, by phase; and which of it has been sent on this connection. */
+    /**
+     * The messages that the server has not echoed yet, by phase. The next field has the phases that were sent on this
+     * connection.
+     */
     private final Map<String, String> unconfirmed = new LinkedHashMap<>();
 
     private final Set<String> sent = new HashSet<>();
@@ -42,7 +45,7 @@ final class Conversation {
     private final Map<String, String> confirmedNow = new LinkedHashMap<>();
     private final List<Map<String, @Nullable Object>> waiting = new ArrayList<>();
     private long said;
-    /** What has come before its time, by phase. */
+    /** The messages that arrived out of order, by phase. */
     private final Map<String, String> early = new HashMap<>();
 
     private final Set<String> seen = new HashSet<>();
@@ -60,7 +63,7 @@ final class Conversation {
         greet();
     }
 
-    /** Says the first word; once more in a mailbox that does not have it. */
+    /** Queues the SPAKE2 message. It is called again for a new mailbox. */
     void greet() {
         unconfirmed.put(
                 PAKE,
@@ -73,7 +76,7 @@ final class Conversation {
         return agreed;
     }
 
-    /** On a new connection all that is not confirmed goes out once more. */
+    /** Prepares for a new connection, on which all unconfirmed messages are sent again. */
     void again() {
         sent.clear();
         confirmedEarlier.putAll(confirmedNow);
@@ -85,13 +88,16 @@ final class Conversation {
         return !confirmedEarlier.isEmpty();
     }
 
-    /** The server has replayed the mailbox. A message that was not in it was lost in a restart, and is sent again. */
+    /**
+     * Handles the end of the server's replay. A message that was missing from it was lost in a restart, and is sent
+     * again.
+     */
     void replayed() {
         unconfirmed.putAll(confirmedEarlier);
         confirmedEarlier.clear();
     }
 
-    /** What is to be sent now, by phase; it counts as sent. */
+    /** Returns the messages to send now, by phase, and marks them as sent. */
     Map<String, String> unsent() {
         Map<String, String> now = new LinkedHashMap<>(unconfirmed);
         now.keySet().removeAll(sent);
@@ -119,7 +125,7 @@ final class Conversation {
     private void seal(String phase, Map<String, @Nullable Object> message, Env<?> env) {
         WormholeKeys present = keys;
         if (present == null) {
-            throw new IllegalStateException("nothing is sealed before there is a key");
+            throw new IllegalStateException("cannot encrypt before the key exchange");
         }
         byte[] nonce = new byte[SecretBox.NONCE_BYTES];
         env.random().nextBytes(nonce);
@@ -128,7 +134,7 @@ final class Conversation {
         unconfirmed.put(phase, Bytes.wrap(box).hex());
     }
 
-    /** A message of the other side. */
+    /** Handles a message from the other side. */
     Optional<WormholeFailure> received(String by, String phase, String body, Env<? super WormholeOutput> env) {
         if (!seen.add(phase)) {
             return Optional.empty();

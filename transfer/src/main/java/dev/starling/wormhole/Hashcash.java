@@ -8,9 +8,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
 
-/** Stamps that cost some calculation, of version 1: a server can ask for one before it serves. */
+/** Hashcash stamps of version 1, the proof of work that a mailbox server may require. */
 final class Hashcash {
-    /** A second or so of one processor; a server that wants more is not served. */
+    /** The highest difficulty that is accepted. It takes about a second on one core. */
     static final int BITS_MAX = 24;
 
     private static final DateTimeFormatter DAY =
@@ -19,7 +19,7 @@ final class Hashcash {
 
     private Hashcash() {}
 
-    /** A stamp for this resource. */
+    /** Computes a stamp for a resource. */
     static String mint(int bits, String resource, long epochMs, RandomGenerator random) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
@@ -32,7 +32,7 @@ final class Hashcash {
         return head + Long.toHexString(count);
     }
 
-    /** Whether a stamp is for this resource and has cost so much. */
+    /** Returns whether a stamp is for this resource and has the required difficulty. */
     static boolean isValid(String stamp, int bits, String resource) {
         String[] parts = stamp.split(":", -1);
         return parts.length == 7 && parts[0].equals("1") && parts[3].equals(resource) && zeros(stamp) >= bits;

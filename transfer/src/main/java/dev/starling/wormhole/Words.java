@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The words of codes: the PGP word list of Patrick Juola and Philip Zimmermann (1995). Words of three syllables take turns with words of two, so that one
- * that is missing or in the wrong place is noticed.
+ * The PGP word list of Patrick Juola and Philip Zimmermann (1995). Words of three and two syllables alternate, so that
+ * a missing or misplaced word is noticed.
  */
 final class Words {
     private static final int COUNT = 256;
@@ -69,12 +69,12 @@ final class Words {
         return List.of(text.strip().split("\\s+"));
     }
 
-    /** Those that may stand at a place, counted from 0, in the order of the bytes that they stand for. */
+    /** Returns the words for a position, counted from 0, in the order of their byte values. */
     static List<String> at(int place) {
         return place % 2 == 0 ? THREE_SYLLABLES : TWO_SYLLABLES;
     }
 
-    /** The words of these bytes, joined by dashes. */
+    /** Returns the words for these bytes, joined by dashes. */
     static String of(byte[] bytes) {
         return String.join(
                 "-",
@@ -83,7 +83,7 @@ final class Words {
                         .toList());
     }
 
-    /** What can be meant by the beginning of the words of a code, all of it as it would be typed. */
+    /** Returns the completions of a code's partly typed words. */
     static List<String> completions(String typed, int words) {
         int last = typed.lastIndexOf('-') + 1;
         int place = (int) typed.chars().filter(c -> c == '-').count();
@@ -95,12 +95,12 @@ final class Words {
                 .toList();
     }
 
-    /** Whether the word may stand at this place. */
+    /** Returns whether a word is valid at a position. */
     static boolean fits(String word, int place) {
         return at(place).contains(word);
     }
 
-    /** The word that differs least from one that is none, where somebody may well have meant it. */
+    /** Returns the closest word to an unknown one, if it is close enough to be a typing error. */
     static Optional<String> near(String typed, int place) {
         int best = Math.max(1, typed.length() / 3) + 1;
         String nearest = null;
@@ -114,7 +114,7 @@ final class Words {
         return Optional.ofNullable(nearest);
     }
 
-    /** How many letters have to be changed, added or left out. */
+    /** Returns the Levenshtein distance. */
     private static int distance(String from, String to) {
         int[] row = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 1; i <= from.length(); i++) {

@@ -1,17 +1,17 @@
 package dev.starling.wormhole;
 
-/** Why a wormhole came to nothing. */
+/** The reason why a wormhole failed. */
 public enum WormholeFailure {
     /** The mailbox server could not be reached. */
     UNREACHABLE,
-    /** The server refused, for everybody. */
+    /** The server refuses all clients, or requires a permission that is not supported. */
     REFUSED,
-    /** The other side had another code, or somebody has guessed; the code is spent. */
+    /** The other side used a different code, possibly as a guess. The code is no longer valid. */
     WRONG_CODE,
-    /** More than two have used the code. */
+    /** More than two sides have used the code. */
     CROWDED,
-    /** The other side has begun, and has not shown that it knows the code; the code is spent. */
+    /** The other side began the key exchange but did not complete it. The code is no longer valid. */
     DESERTED,
-    /** The server or the other side said what nobody does who speaks the protocol. */
+    /** The server or the other side violated the protocol. */
     NONSENSE
 }

@@ -3,23 +3,23 @@ package dev.starling.wormhole;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to one side of a wormhole. */
+/** An input of {@link WormholeMachine}. */
 public sealed interface WormholeInput {
-    /** The mailbox server has been reached; a connection of WebSocket's. */
+    /** The WebSocket connection to the mailbox server is open. */
     record Connected() implements WormholeInput {}
 
-    /** The server has sent a text. */
+    /** The server has sent a text message. */
     record Received(String text) implements WormholeInput {}
 
-    /** The connection is gone, or did not come to be. */
+    /** The connection has ended, or could not be established. */
     record Disconnected(String reason) implements WormholeInput {}
 
-    /** The deadline has come. */
+    /** The deadline has passed. */
     record Tick() implements WormholeInput {}
 
-    /** The application has something to say to the other side; before there is one, it waits. */
+    /** Sends an application message to the other side. It is queued until the key exchange is complete. */
     record Say(Map<String, @Nullable Object> message) implements WormholeInput {}
 
-    /** The application is done; what it has said before still arrives. */
+    /** Closes the wormhole after the earlier messages have reached the server. */
     record Close() implements WormholeInput {}
 }

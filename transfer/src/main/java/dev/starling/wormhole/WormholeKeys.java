@@ -5,26 +5,30 @@ import dev.starling.identity.Hashes;
 import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.charset.StandardCharsets;
 
-/** The keys that both sides derive from the one that they have agreed on. */
+/** The keys that both sides derive from the shared secret of their key exchange. */
 public final class WormholeKeys {
-    /** What file transfers call themselves, at a mailbox server and in their keys. */
+    /** The application id of file transfers, used at the mailbox server and in key derivation. */
     public static final String APPLICATION = "lothar.com/wormhole/text-or-file-xfer";
 
     private static final int KEY_BYTES = 32;
 
     private final byte[] key;
 
-    /** @param key of {@link dev.starling.identity.Spake2} */
+    /**
+     * Creates the keys.
+     *
+     * @param key the result of {@link dev.starling.identity.Spake2}
+     */
     public WormholeKeys(byte[] key) {
         this.key = key.clone();
     }
 
-    /** A key for a purpose of the application's own. */
+    /** Derives a key for a purpose that the application defines. */
     public byte[] derive(String purpose) {
         return Hashes.hkdfSha256(key, ascii(purpose), KEY_BYTES);
     }
 
-    /** The key of one message, by who writes it and what it is called. */
+    /** Derives the key of one message from its author's side and its phase. */
     byte[] phase(String side, String phase) {
         Bytes purpose = Bytes.concat(
                 Bytes.wrap(ascii("wormhole:phase:")),
@@ -33,12 +37,12 @@ public final class WormholeKeys {
         return Hashes.hkdfSha256(key, purpose.shared(), KEY_BYTES);
     }
 
-    /** What both people can compare to be sure that nobody stands in between: equal on both sides. */
+    /** Returns the verifier, which the two users can compare to rule out a man in the middle. */
     public Bytes verifier() {
         return Bytes.wrap(derive("wormhole:verifier"));
     }
 
-    /** The keys of the connections on which files travel. */
+    /** Returns the keys of the transit connection, which carries the file data. */
     public TransitKeys transit() {
         return new TransitKeys(derive(APPLICATION + "/transit-key"));
     }

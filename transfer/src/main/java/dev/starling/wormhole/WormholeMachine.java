@@ -15,8 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of a wormhole: meets the other at a mailbox server, agrees with it on a key by the code, and passes sealed messages. Connections with the server may
- * come and go; what it may not know by now is said again.
+ * The state machine of a wormhole client. It meets the other side at a mailbox server, runs the key exchange with the
+ * code as password, and exchanges encrypted messages. After a reconnection, it repeats everything that the server may
+ * have lost.
  */
 public final class WormholeMachine implements Machine<WormholeInput, WormholeOutput> {
     private static final int SIDE_BYTES = 5;
@@ -24,27 +25,30 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long SECOND = 1_000_000_000L;
     private static final long FIRST_WAIT_NS = SECOND;
     private static final long WAIT_MAX_NS = 60 * SECOND;
-    /** How often the place of a code that is used again is looked at. */
+    /** The interval for polling the nameplate of a code that is being reused. */
     private static final long LOOK_NS = SECOND / 5;
-    /** Whoever has come before us releases the place at once; after so long it is the other side who waits there. */
+    /**
+     * The previous receiver releases the nameplate at once. If it is still claimed after this time, the other side is
+     * waiting there.
+     */
     private static final long TAKEN_NS_MAX = 2 * SECOND;
-    /** So long others may be using the code before it counts as spent. */
+    /** The time for which other clients may occupy the code before it counts as invalid. */
     private static final long CROWDED_NS_MAX = 120 * SECOND;
 
-    /** Those who were turned away come back within half the time that they have waited, and this at most. */
+    /** A client that was refused retries within half the time that it has waited, but at most after this delay. */
     private static final long SCATTER_NS_MAX = 8 * SECOND;
     /**
-     * Where a third comes between the second's claim and his entering, magic-wormhole's server lets nobody in any more. Who waits there learns that
-     * only by coming anew.
+     * The first interval for reconnecting. If a third client arrives between the second one's claim and open,
+     * magic-wormhole's server locks the mailbox, and a waiting client learns that only by reconnecting.
      */
     private static final long FIRST_CHECK_NS = 3 * SECOND;
 
     private static final long CHECK_NS_MAX = 30 * SECOND;
-    /** Who has the other side's first word answers at once, unless he has gone or has guessed wrong. */
+    /** The timeout for key confirmation. The other side responds at once unless it has left or used a wrong code. */
     private static final long CONFIRMED_NS_MAX = 60 * SECOND;
-    /** Servers give out the numbers below this first, each to a stranger as soon as it is free. */
+    /** Servers allocate the numbers below this first, and reassign each as soon as it is free. */
     private static final int LASTING_FROM = 1_000;
-    /** What the program calls itself to the server. */
+    /** The client name and version that are sent to the server. */
     private static final List<Object> CLIENT = List.of("starling", "0.1");
 
     private final WormholePlan plan;
@@ -55,7 +59,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private boolean connected;
     private boolean welcomed;
-    /** Since when the server has been reached once, it is worth waiting for. */
+    /** Whether the server was reached at least once. Only then does the machine retry after a failure. */
     private boolean known;
 
     private boolean released;
@@ -69,7 +73,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private long freeSinceNs = Env.NEVER;
     private long crowdedSinceNs = Env.NEVER;
     private long confirmedByNs = Env.NEVER;
-    /** What was said before there was anybody to seal it for. */
+    /** The application messages that were queued before the mailbox was claimed. */
     private final List<Map<String, @Nullable Object>> early = new ArrayList<>();
 
     public WormholeMachine(WormholePlan plan) {
@@ -113,12 +117,12 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private void disconnected(String reason, Env<? super WormholeOutput> env) {
         connected = false;
         welcomed = false;
-        // His proof may come while we are away.
+        // The key confirmation may arrive while this client is disconnected.
         confirmedByNs = Env.NEVER;
         if (!known) {
             fail(WormholeFailure.UNREACHABLE, reason, env);
         } else {
-            // A quarter more or less, so that those whom a server has lost do not come back at the same moment.
+            // Add 25 % jitter, so that the clients of a restarted server do not all reconnect at once.
             deadlineNs = env.nowNs() + waitNs * 3 / 4 + env.random().nextLong(waitNs / 2);
             waitNs = Math.min(WAIT_MAX_NS, waitNs * 3 / 2);
         }
@@ -128,7 +132,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (env.nowNs() >= confirmedByNs) {
             fail(
                     WormholeFailure.DESERTED,
-                    "somebody has begun with this code and has not answered for a minute; it is spent, make a new one",
+                    "another client used this code but did not respond for a minute; the code is no longer valid, so create a new one",
                     env);
             return;
         }
@@ -186,12 +190,15 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         return why == WormholeFailure.WRONG_CODE ? "scary" : "errory";
     }
 
-    // ---- what the server says
+    // ---- messages from the server
 
     private void received(String text, Env<? super WormholeOutput> env) {
         Object parsed = JsonValues.parse(text);
         if (!(parsed instanceof Map<?, ?> message) || !(message.get("type") instanceof String type)) {
-            fail(WormholeFailure.NONSENSE, "the mailbox server sends something else than JSON with a type", env);
+            fail(
+                    WormholeFailure.NONSENSE,
+                    "the mailbox server sent a message that is not a JSON object with a type",
+                    env);
             return;
         }
         switch (type) {
@@ -213,7 +220,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             }
             case "error" -> error(String.valueOf(message.get("error")), env);
             default -> {
-                // ack, released, and what later servers may tell.
+                // Ignore ack, released, and the types of later servers.
             }
         }
     }
@@ -257,14 +264,17 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             ask("submit-permissions", Map.of("method", "hashcash", "stamp", stamp), env);
             return true;
         }
-        fail(WormholeFailure.REFUSED, "the mailbox server wants a permission that this program cannot get", env);
+        fail(
+                WormholeFailure.REFUSED,
+                "the mailbox server requires a kind of permission that Starling does not support",
+                env);
         return false;
     }
 
-    /** Whatever the server may not know by now. */
+    /** Restores the session's state at the server after connecting. */
     private void resume(Env<? super WormholeOutput> env) {
         if (mailbox != null && !released && !closing) {
-            // The server may have forgotten the place.
+            // The server may have forgotten the nameplate.
             claim(env);
         } else if (mailbox != null) {
             enter(mailbox, env);
@@ -310,7 +320,8 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             boolean others = plan.again() || crowdedSinceNs != Env.NEVER;
             freeSinceNs = Math.min(freeSinceNs, env.nowNs());
             if (others && env.nowNs() - freeSinceNs < 2 * TAKEN_NS_MAX) {
-                // The sender is about to come back: whoever is there before him meets others who wait.
+                // The sender is about to return. A receiver that claims the nameplate first would meet other waiting
+                // receivers.
                 deadlineNs = env.nowNs() + Math.max(LOOK_NS, (env.nowNs() - freeSinceNs) / 2) + scatterNs(env);
                 return;
             }
@@ -334,7 +345,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
         if (!(message.get("nameplate") instanceof String nameplate) || !Code.isValid(nameplate)) {
-            fail(WormholeFailure.NONSENSE, "the mailbox server has given a place that is no number", env);
+            fail(WormholeFailure.NONSENSE, "the mailbox server allocated a nameplate that is not a number", env);
             return;
         }
         name(nameplate, env);
@@ -418,8 +429,8 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             fail(
                     wrong.get(),
                     wrong.get() == WormholeFailure.WRONG_CODE
-                            ? "the other side had another code; this one is spent, make a new one"
-                            : "the other side does not speak as wormholes do",
+                            ? "the other side used a different code; this code is no longer valid, so create a new one"
+                            : "the other side does not follow the wormhole protocol",
                     env);
             return;
         }
@@ -429,18 +440,20 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private void error(String error, Env<? super WormholeOutput> env) {
         if (error.equals("crowded") || error.equals("reclaimed")) {
             crowdedSinceNs = Math.min(crowdedSinceNs, env.nowNs());
-            // Never once the other side has spoken: he, or the server, would have another guess at the code.
+            // Never retry after the other side has sent a message, because it or the server would get another guess at
+            // the code.
             if (!released
                     && code.isPresent()
                     && (plan.code().isPresent() || plan.shared() || plan.lasting())
                     && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
-                // Two others are there just now, and will leave.
+                // Two other clients are using the code and will release it.
                 if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
                     crowdTold = true;
                     env.out(new WormholeOutput.Notice(
                             "others are using this code; waiting for a turn, two minutes at most"));
                 }
-                // magic-wormhole's server counts a claim that it refuses, and the place would never be free again.
+                // magic-wormhole's server counts a refused claim, so without this release the nameplate would never be
+                // free again.
                 ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
                 mailbox = null;
                 talk = null;
@@ -451,13 +464,13 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                 deadlineNs += scatterNs(env);
                 return;
             }
-            fail(WormholeFailure.CROWDED, "more than two have used this code; make a new one", env);
+            fail(WormholeFailure.CROWDED, "more than two clients have used this code; create a new one", env);
         } else {
             fail(WormholeFailure.NONSENSE, "the mailbox server says: " + error, env);
         }
     }
 
-    // ---- the end
+    // ---- closing
 
     private void close(Env<? super WormholeOutput> env) {
         if (closing) {

@@ -2,39 +2,40 @@ package dev.starling.wormhole;
 
 import java.util.Map;
 
-/** What one side of a wormhole wants to be done, and what it tells. */
+/** An output of {@link WormholeMachine}: a command for its driver, or an event for the application. */
 public sealed interface WormholeOutput {
-    /** The mailbox server is to be dialed. */
+    /** Connects to the mailbox server. */
     record Connect() implements WormholeOutput {}
 
-    /** A text for the server. */
+    /** Sends a text message to the server. */
     record Send(String text) implements WormholeOutput {}
 
-    /** The connection with the server is needed no more. */
+    /** Closes the connection to the server. */
     record Disconnect() implements WormholeOutput {}
 
-    /** What whoever runs the server wants everybody to read. */
+    /** A message for the user, such as the server's message of the day. */
     record Notice(String text) implements WormholeOutput {}
 
-    /** The code, as soon as it is known. */
+    /** Reports the code as soon as it has been generated. */
     record Named(Code code) implements WormholeOutput {}
 
-    /** Nobody waits at the place that the code names; whoever comes there is waited for. */
+    /** Reports that no other side has claimed the code's nameplate yet. The machine keeps waiting. */
     record NobodyYet() implements WormholeOutput {}
 
     /**
-     * The other side is there and knows the code.
+     * The key exchange has succeeded.
      *
-     * @param versions what its application says of itself
+     * @param keys the derived keys
+     * @param versions the other application's description of itself
      */
     record Agreed(WormholeKeys keys, Map<?, ?> versions) implements WormholeOutput {}
 
-    /** The other side's application has said something; in the order in which it did. */
+    /** An application message from the other side. Messages arrive in the order in which they were sent. */
     record Heard(Map<?, ?> message) implements WormholeOutput {}
 
-    /** It is over: all that was said has reached the server. */
+    /** The wormhole is closed, and all messages have reached the server. */
     record Closed() implements WormholeOutput {}
 
-    /** It is over, and did not come to its end. */
+    /** The wormhole has failed. */
     record Failed(WormholeFailure why, String reason) implements WormholeOutput {}
 }

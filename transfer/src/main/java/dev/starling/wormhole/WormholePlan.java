@@ -5,15 +5,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one side of a wormhole begins with.
+ * The settings of one side of a wormhole.
  *
- * @param code empty to get a new one
- * @param words of a new code
- * @param expects whether somebody should be waiting already, as the sender is for whoever receives: tells where nobody does
- * @param again whether the code has been used before: whoever gives waits until its place is free, and whoever expects somebody until it is not
- * @param shared whether several may come for the code at one moment
- * @param lasting whether the code is to serve again later, as for a file that breaks off
- * @param versions what the application says of itself
+ * @param code the code, or empty to generate one
+ * @param words the number of words in a generated code
+ * @param expects whether the other side should already be waiting, as for a receiver; the machine reports if it is not
+ * @param again whether the code was used before; a sender then waits until the nameplate is free, and a receiver until
+ *     it is claimed
+ * @param shared whether several clients may use the code at the same time
+ * @param lasting whether the code should be reusable later, for example to resume a transfer
+ * @param versions the application's description of itself
  */
 public record WormholePlan(
         Optional<Code> code,
@@ -25,7 +26,11 @@ public record WormholePlan(
         Map<String, @Nullable Object> versions) {
     private static final int WORDS_MAX = 16;
 
-    /** Checks what can be checked before it is tried. */
+    /**
+     * Creates the settings.
+     *
+     * @throws IllegalArgumentException if the number of words is out of range
+     */
     public WormholePlan {
         if (words < 1 || words > WORDS_MAX) {
             throw new IllegalArgumentException("a code has 1 to " + WORDS_MAX + " words, not " + words);

@@ -1,11 +1,10 @@
 /**
- * How two people who share a short code find each other and send files, as magic-wormhole does (docs/protocol/wormhole.md).
+ * The client side of the magic-wormhole protocol, in which two users who share a short code establish an encrypted
+ * channel.
  *
- * <pre>
- *   WormholeMachine ── texts ──► MailboxServer ◄── texts ── WormholeMachine      by the code's number; what they say is sealed
- *        │ keys                                                  │ keys
- *        └─ TransitKeys, Records ── bytes, perhaps by way of a RelayDesk ── TransitKeys, Records ─┘
- * </pre>
+ * <p>Each side runs a {@link dev.starling.wormhole.WormholeMachine}. The two meet at a mailbox server under the code's
+ * number, the nameplate, and derive {@link dev.starling.wormhole.WormholeKeys} from the whole code by SPAKE2. File data
+ * then uses the transit protocol in {@code dev.starling.wormhole.transit}. See docs/protocol/wormhole.md.
  */
 @NullMarked
 package dev.starling.wormhole;

@@ -96,7 +96,7 @@ class SealedPipeTest {
     void a_record_cannot_be_left_out_or_sent_back() {
         byte[] wire = sent(new byte[] {1}, new byte[] {2});
         byte[] second = Arrays.copyOfRange(wire, 4 + ONE_BYTE_SEALED, wire.length);
-        assertThatThrownBy(() -> receiver(second).readExactly(1)).hasMessageContaining("not the next one");
+        assertThatThrownBy(() -> receiver(second).readExactly(1)).hasMessageContaining("out of order");
         assertThatThrownBy(() -> new SealedPipe(new Tape(wire), KEYS, true).readExactly(1))
                 .hasMessageContaining("altered");
     }

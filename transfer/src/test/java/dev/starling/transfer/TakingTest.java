@@ -53,13 +53,13 @@ class TakingTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1:10, ends after 1 of 2",
-        "0:1048576 1:9, ends after 1 of 2",
-        "1:10 1:10, ends after 1 of 2",
-        "1:4 0:6, that there is not",
-        "1:4 1:7, that there is not",
-        "1:0, that there is not",
-        "2:1, that there is not"
+        "1:10, stopped after 1 of 2",
+        "0:1048576 1:9, stopped after 1 of 2",
+        "1:10 1:10, stopped after 1 of 2",
+        "1:4 0:6, that does not exist",
+        "1:4 1:7, that does not exist",
+        "1:0, that does not exist",
+        "2:1, that does not exist"
     })
     void what_does_not_make_the_whole_file_does_not_get_its_name(String slices, String why) {
         assertThatThrownBy(() -> take(slices)).hasMessageContaining(why);

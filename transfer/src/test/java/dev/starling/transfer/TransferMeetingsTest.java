@@ -77,7 +77,7 @@ class TransferMeetingsTest {
             getting.offered();
             world.run(Duration.ofSeconds(7));
             try (Getting guesser = get(new Code(sending.code().nameplate() + "-a-b"))) {
-                assertThatThrownBy(guesser::offered).hasMessageContaining("another code");
+                assertThatThrownBy(guesser::offered).hasMessageContaining("a different code");
             }
             world.run(Duration.ofSeconds(7));
             assertThat(getting.take(new Disk())).isEqualTo("there");
@@ -106,7 +106,7 @@ class TransferMeetingsTest {
             get(sending.code()).take(new Disk());
             sending.await();
             world.run(Duration.ofSeconds(1));
-            assertThatThrownBy(() -> slow.take(new Disk())).hasMessageContaining("somebody else has got it");
+            assertThatThrownBy(() -> slow.take(new Disk())).hasMessageContaining("another receiver has already used");
         }
     }
 
@@ -114,8 +114,8 @@ class TransferMeetingsTest {
     void two_senders_do_not_take_each_other_for_receivers() {
         try (Sending one = Transfers.on(open()).send("one", TransferMeetingsTest::set);
                 Sending other = Transfers.on(open()).send("other", options -> set(options.code(one.code())))) {
-            assertThatThrownBy(one::await).hasMessageContaining("sends, too");
-            assertThatThrownBy(other::await).hasMessageContaining("sends, too");
+            assertThatThrownBy(one::await).hasMessageContaining("is also sending");
+            assertThatThrownBy(other::await).hasMessageContaining("is also sending");
         }
     }
 

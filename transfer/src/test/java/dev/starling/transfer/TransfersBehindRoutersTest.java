@@ -105,7 +105,7 @@ class TransfersBehindRoutersTest {
         seed(false);
         pass(NatKind.SYM, NatKind.SYM);
 
-        assertThat(notes).contains("no direct way; it comes by way of a relay");
+        assertThat(notes).contains("there is no direct connection; receiving by way of a relay");
     }
 
     @Test
@@ -137,7 +137,8 @@ class TransfersBehindRoutersTest {
         seed(true);
         try (Sending sending = behind(NatKind.SYM).send(film, this::set);
                 Getting getting = behind(NatKind.SYM).get(sending.code(), this::set)) {
-            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("a relay that carries little");
+            assertThatThrownBy(() -> getting.take(new Disk()))
+                    .hasMessageContaining("a relay whose data limit is too low");
         }
         film = new Film(64 << 10);
         pass(NatKind.SYM, NatKind.SYM);
@@ -155,7 +156,7 @@ class TransfersBehindRoutersTest {
             world.heal();
             allGetIt(List.of(disk));
         }
-        assertThat(notes).anyMatch(note -> note.startsWith("going on from"));
+        assertThat(notes).anyMatch(note -> note.startsWith("resuming from"));
     }
 
     @ParameterizedTest

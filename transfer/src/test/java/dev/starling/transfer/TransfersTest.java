@@ -174,8 +174,8 @@ class TransfersTest {
         try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
                 Getting getting = Transfers.on(open())
                         .get(new Code(sending.code().nameplate() + "-adroitness-aardvark"), TransfersTest::set)) {
-            assertThatThrownBy(getting::offered).hasMessageContaining("another code");
-            assertThatThrownBy(sending::await).hasMessageContaining("another code");
+            assertThatThrownBy(getting::offered).hasMessageContaining("a different code");
+            assertThatThrownBy(sending::await).hasMessageContaining("a different code");
         }
     }
 
@@ -286,7 +286,7 @@ class TransfersTest {
             }
             sending.close();
         });
-        assertThatThrownBy(() -> take(open(), code, disk)).hasMessageContaining("given up");
+        assertThatThrownBy(() -> take(open(), code, disk)).hasMessageContaining("the sender has given up");
         assertThat(disk.present().isEmpty()).isFalse();
     }
 
@@ -537,7 +537,7 @@ class TransfersTest {
                 options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(relay));
         try (Sending sending = Transfers.on(sender).send(new Film(), options -> set(options.listens(false)));
                 Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
-            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("no way to the other side");
+            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("cannot connect to the other side");
             assertThat(receiver.status().counters()).containsEntry("host.untrusted-address-rejected", 1L);
         }
     }

@@ -41,6 +41,6 @@ class WireTest {
         pipe.abort();
 
         assertThat(wire.read(Wire.PIECE).rest()).containsExactly(0, 0, 1, 2, 7, 7);
-        assertThatThrownBy(wire::read).hasMessageContaining("ended before its message did");
+        assertThatThrownBy(wire::read).hasMessageContaining("in the middle of a message");
     }
 }

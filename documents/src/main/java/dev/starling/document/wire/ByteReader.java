@@ -6,12 +6,15 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads what {@link ByteWriter} writes. Everything throws {@link MalformedUpdate} at the end, or where something is wrong. */
+/**
+ * A decoder for the lib0 encoding that {@link ByteWriter} writes. Every method throws {@link MalformedUpdate} for
+ * truncated or invalid input.
+ */
 public final class ByteReader {
-    /** Beyond it JavaScript's numbers have gaps. */
+    /** The largest integer that JavaScript represents exactly. */
     private static final long NUMBER_MAX = (1L << 53) - 1;
 
-    /** The memory that what is read may take, in bytes, unless something else is allowed. */
+    /** The default limit on the memory that decoded values may use, in bytes. */
     public static final long WEIGHT_MAX = 256L << 20;
 
     private final byte[] bytes;
@@ -30,15 +33,15 @@ public final class ByteReader {
         this.end = end;
     }
 
-    /** What is read from here may take so many bytes of memory. */
+    /** Sets the limit on the memory that decoded values may use, in bytes. */
     public void allow(long most) {
         weightMax = most;
     }
 
     /**
-     * Something was read that takes so many bytes of memory.
+     * Counts the memory of a decoded value against the limit.
      *
-     * @throws DocumentFull when that is too much in all
+     * @throws DocumentFull if the total exceeds the limit
      */
     public void weigh(long more) {
         weight += more;
@@ -51,14 +54,14 @@ public final class ByteReader {
         return at < end;
     }
 
-    /** Bytes that are left. */
+    /** Returns the number of unread bytes. */
     public int left() {
         return end - at;
     }
 
     public int u8() {
         if (at >= end) {
-            throw new MalformedUpdate("it ends too early");
+            throw new MalformedUpdate("the data is truncated");
         }
         return bytes[at++] & 0xff;
     }
@@ -67,7 +70,7 @@ public final class ByteReader {
         return varUint(0, 0);
     }
 
-    /** Goes on with a number of which some bits are known. */
+    /** Continues a variable-length integer whose lowest bits have been read. */
     private long varUint(long known, int bits) {
         long value = known;
         for (int shift = bits; ; shift += 7) {
@@ -82,7 +85,7 @@ public final class ByteReader {
         }
     }
 
-    /** A number with a sign; −0 is {@link #NEGATIVE_ZERO}. */
+    /** Reads a signed variable-length integer. Negative zero is returned as {@link #NEGATIVE_ZERO}. */
     public long varInt() {
         int first = u8();
         long amount = first & 0x3f;
@@ -93,14 +96,17 @@ public final class ByteReader {
         return !negative ? amount : amount == 0 ? NEGATIVE_ZERO : -amount;
     }
 
-    /** No number that can be read otherwise. */
+    /** Stands for negative zero. No other input decodes to this value. */
     public static final long NEGATIVE_ZERO = Long.MIN_VALUE;
 
-    /** How many of something follow; each takes a byte at least, so that nobody makes us reserve memory for what he does not send. */
+    /**
+     * Reads the number of elements that follow. Each needs at least one byte, so a peer cannot make the reader allocate
+     * memory for data that it does not send.
+     */
     public int count() {
         long count = varUint();
         if (count > left()) {
-            throw new MalformedUpdate("it ends too early");
+            throw new MalformedUpdate("the data is truncated");
         }
         return (int) count;
     }
@@ -110,7 +116,7 @@ public final class ByteReader {
         int from = at;
         at += length;
         String text = new String(bytes, from, length, StandardCharsets.UTF_8);
-        // What is wrong becomes this letter, which may also have been sent.
+        // Invalid UTF-8 decodes to U+FFFD, but the sender may also have written that character.
         if (text.indexOf('\ufffd') < 0) {
             return text;
         }
@@ -130,7 +136,7 @@ public final class ByteReader {
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /** A block that is read where it lies. */
+    /** Returns a reader for the next length-prefixed block, without copying it. */
     public ByteReader part() {
         int length = count();
         at += length;

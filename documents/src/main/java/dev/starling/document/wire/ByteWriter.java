@@ -3,9 +3,9 @@ package dev.starling.document.wire;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes as lib0 writes them. */
+/** An encoder for the binary primitives of lib0. */
 public final class ByteWriter {
-    /** What half a surrogate pair becomes, as in JavaScript: U+FFFD. */
+    /** U+FFFD, which replaces an unpaired surrogate, as in JavaScript. */
     private static final int REPLACEMENT = 0xfffd;
 
     private static final int NUMBER_BYTES_MAX = 10;
@@ -18,7 +18,11 @@ public final class ByteWriter {
         this(64);
     }
 
-    /** @param capacity what is expected; more is possible */
+    /**
+     * Creates an encoder.
+     *
+     * @param capacity the expected size in bytes; the buffer grows as needed
+     */
     public ByteWriter(int capacity) {
         bytes = new byte[Math.max(16, capacity)];
     }
@@ -40,7 +44,7 @@ public final class ByteWriter {
         bytes[size++] = (byte) value;
     }
 
-    /** 7 bits a byte, the lowest first. */
+    /** Writes an unsigned integer with 7 bits per byte, least significant first. */
     public void varUint(long value) {
         if (value < 0) {
             throw new IllegalArgumentException(value + " is negative");
@@ -57,7 +61,7 @@ public final class ByteWriter {
         varInt(Math.abs(value), value < 0);
     }
 
-    /** Sign and amount, so that there is a −0. */
+    /** Writes a signed integer as sign and magnitude, so that negative zero can be represented. */
     public void varInt(long amount, boolean negative) {
         long rest = amount >>> 6;
         grow(NUMBER_BYTES_MAX);
@@ -72,10 +76,10 @@ public final class ByteWriter {
         size = at + 1;
     }
 
-    /** The length in bytes, then UTF-8. */
+    /** Writes the length in bytes, followed by the text in UTF-8. */
     public void string(CharSequence text) {
         if (text.length() > SHORT_TEXT) {
-            // The JDK is faster, and has another replacement for half a pair.
+            // The JDK's encoder is faster, but it uses a different replacement for an unpaired surrogate.
             String whole = text.toString();
             byte[] encoded = whole.getBytes(StandardCharsets.UTF_8);
             if (new String(encoded, StandardCharsets.UTF_8).equals(whole)) {
@@ -96,7 +100,7 @@ public final class ByteWriter {
         }
     }
 
-    /** One character that is no ASCII; returns 1 when it was a pair. */
+    /** Writes one non-ASCII character. Returns 1 if it was a surrogate pair, and 0 otherwise. */
     private int utf8(CharSequence text, int at) {
         char c = text.charAt(at);
         if (c < 0x800) {
@@ -132,7 +136,7 @@ public final class ByteWriter {
             if (c >= 0x80) {
                 length += c < 0x800 ? 1 : 2;
                 if (isPair(text, i)) {
-                    // Two units, four bytes.
+                    // A surrogate pair takes four bytes.
                     i++;
                 }
             }
@@ -140,7 +144,7 @@ public final class ByteWriter {
         return length;
     }
 
-    /** The length, then the bytes. */
+    /** Writes the length, followed by the bytes. */
     public void block(byte[] value) {
         varUint(value.length);
         raw(value);
@@ -163,7 +167,7 @@ public final class ByteWriter {
         size += value.size;
     }
 
-    /** So many bytes of a number, the highest first. */
+    /** Writes the lowest {@code count} bytes of a number, most significant first. */
     void bigEndian(long value, int count) {
         for (int i = count - 1; i >= 0; i--) {
             u8((int) (value >>> (8 * i)));

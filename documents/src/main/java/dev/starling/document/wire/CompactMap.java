@@ -31,12 +31,19 @@ final class CompactMap extends AbstractMap<String, @Nullable Object> {
         }
     }
 
-    /** @param entries a map that the caller no longer changes */
+    /**
+     * Returns an unmodifiable map with these entries.
+     *
+     * @param entries a map that the caller no longer changes
+     */
     static Map<String, @Nullable Object> of(Map<String, @Nullable Object> entries) {
         return entries.size() <= ENTRIES_MAX ? new CompactMap(entries) : Collections.unmodifiableMap(entries);
     }
 
-    /** The messages of a document repeat the same few keys, and decoding makes a new string for each. */
+    /**
+     * Interns short keys, because the messages of a document repeat the same few keys and decoding creates a new string
+     * for each.
+     */
     private static String shared(String key) {
         return key.length() <= SHARED_KEY_CHARS_MAX ? key.intern() : key;
     }

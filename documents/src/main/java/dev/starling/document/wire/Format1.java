@@ -3,7 +3,7 @@ package dev.starling.document.wire;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Update format 1: all parts one after another. */
+/** Update format 1 of Yjs, which writes all fields in sequence. */
 final class Format1 {
     private Format1() {}
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Update format 2: a zero, nine streams of parts that are alike, and the rest. */
+/** Update format 2 of Yjs: a zero byte, nine run-length encoded columns, and the remaining fields. */
 final class Format2 {
     private Format2() {}
 
@@ -85,7 +85,10 @@ final class Format2 {
             any(value);
         }
 
-        /** Yjs 13 numbers the words and writes each of them again all the same; readers know both. */
+        /**
+         * Yjs 13 numbers the keys but still writes each one in full. Decoders also accept a reference to an earlier
+         * key.
+         */
         @Override
         public void key(String word) {
             keys.add(keysWritten++);

@@ -9,17 +9,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON as JavaScript writes it, to the letter: embeds, formats and awareness travel as such texts. Numbers are written as JavaScript
- * writes them, and nothing is escaped that need not be.
+ * A JSON codec whose output is identical to JavaScript's, including the notation of numbers and minimal escaping. Yjs
+ * uses it for embedded values, formatting attributes and awareness states.
  */
 public final class Json {
     private static final char[] HEX = "0123456789abcdef".toCharArray();
-    /** From 10^21 on JavaScript writes numbers with an exponent. */
+    /** JavaScript uses an exponent from 10^21 upwards. */
     private static final int DIGITS_MAX = 21;
 
     private Json() {}
 
-    /** The text of a value; fields that are undefined are left out, and {@code null} stands for what JSON does not have. */
+    /**
+     * Returns the JSON text of a value. Undefined fields are omitted, and values that JSON cannot represent become
+     * {@code null}.
+     */
     public static String write(@Nullable Object value) {
         StringBuilder out = new StringBuilder();
         write(out, value);
@@ -41,7 +44,7 @@ public final class Json {
                 out.append(']');
             }
             case Map<?, ?> map -> fields(out, map);
-            // As JSON.stringify has typed arrays: an object with indices.
+            // JSON.stringify writes a typed array as an object with its indices as keys.
             case Bytes bytes -> {
                 Map<String, Object> indices = new LinkedHashMap<>();
                 for (int i = 0; i < bytes.length(); i++) {
@@ -100,7 +103,7 @@ public final class Json {
         out.append('"');
     }
 
-    /** The shortest digits that mean this number, as JavaScript arranges them. */
+    /** Returns the shortest decimal form of a number, in JavaScript's notation. */
     static String number(double value) {
         if (value == 0) {
             return "0";
@@ -131,9 +134,9 @@ public final class Json {
     }
 
     /**
-     * Reads a text.
+     * Parses a JSON text.
      *
-     * @throws MalformedUpdate when it is no JSON
+     * @throws MalformedUpdate if the text is not valid JSON
      */
     public static @Nullable Object parse(String text) {
         Parser parser = new Parser(text);
@@ -154,7 +157,7 @@ public final class Json {
         }
 
         MalformedUpdate wrong() {
-            return new MalformedUpdate("no JSON from character " + at + " on");
+            return new MalformedUpdate("invalid JSON at character " + at);
         }
 
         void blanks() {
@@ -170,7 +173,7 @@ public final class Json {
             return text.charAt(at++);
         }
 
-        /** Takes a sign that may be there. */
+        /** Consumes the given character if it comes next. */
         private boolean takes(char sign) {
             blanks();
             if (at < text.length() && text.charAt(at) == sign) {
@@ -277,7 +280,10 @@ public final class Json {
             };
         }
 
-        /** By the grammar: no sign but −, no leading zeros, digits on both sides of a point. */
+        /**
+         * Parses a number by the JSON grammar: no plus sign, no leading zeros, and digits on both sides of a decimal
+         * point.
+         */
         private Object number() {
             int from = at;
             if (at < text.length() && text.charAt(at) == '-') {

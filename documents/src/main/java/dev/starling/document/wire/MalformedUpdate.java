@@ -1,6 +1,6 @@
 package dev.starling.document.wire;
 
-/** Bytes that are not what they should be. What had been read before them counts, as with Yjs. */
+/** Thrown for an invalid update or message. As in Yjs, the part before the error may already have been applied. */
 public sealed class MalformedUpdate extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -8,13 +8,17 @@ public sealed class MalformedUpdate extends IllegalArgumentException {
         super(reason);
     }
 
-    /** An update that would take more memory than a document may have. */
+    /** Thrown for an update that would make a document exceed its memory limit. */
     public static final class DocumentFull extends MalformedUpdate {
         private static final long serialVersionUID = 1;
 
-        /** @param weightMax the bytes that it may take */
+        /**
+         * Creates the exception.
+         *
+         * @param weightMax the memory limit in bytes
+         */
         public DocumentFull(long weightMax) {
-            super("it would take more than " + weightMax + " bytes of memory");
+            super("the document would take more than " + weightMax + " bytes of memory");
         }
     }
 }

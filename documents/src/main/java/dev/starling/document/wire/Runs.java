@@ -1,10 +1,12 @@
 package dev.starling.document.wire;
 
-/** Rows of numbers in which neighbours are often alike, as format 2 writes them. */
+/** The run-length encoders and decoders of lib0, which update format 2 uses for its columns. */
 public final class Runs {
     private Runs() {}
 
-    /** Bytes: each with the length of its run less one; the last run has none and goes on for ever. */
+    /**
+     * Encodes bytes, each followed by its run length minus one. The last run has no length and repeats indefinitely.
+     */
     public static final class ByteRuns {
         private final ByteWriter out = new ByteWriter(0);
         private int last = -1;
@@ -30,7 +32,7 @@ public final class Runs {
         }
     }
 
-    /** Numbers: negative where a run follows, whose length less two comes next. */
+    /** Encodes unsigned numbers. A negative sign marks a run, and the run length minus two follows. */
     public static final class NumberRuns {
         private final ByteWriter out = new ByteWriter(0);
         private long last;
@@ -57,7 +59,7 @@ public final class Runs {
             }
         }
 
-        /** The last call. */
+        /** Finishes the encoding and returns it. */
         public ByteWriter end() {
             flush();
             run = 0;
@@ -65,7 +67,7 @@ public final class Runs {
         }
     }
 
-    /** Numbers by their differences: twice the difference, and one more where a run of it follows. */
+    /** Encodes the differences between numbers. Each is shifted left by one bit, and the lowest bit marks a run. */
     public static final class DifferenceRuns {
         private final ByteWriter out = new ByteWriter(0);
         private long last;
@@ -96,7 +98,7 @@ public final class Runs {
             }
         }
 
-        /** The last call. */
+        /** Finishes the encoding and returns it. */
         public ByteWriter end() {
             flush();
             run = 0;
@@ -104,7 +106,7 @@ public final class Runs {
         }
     }
 
-    /** Texts: all of them as one, then their lengths. */
+    /** Encodes strings as their concatenation, followed by their lengths. */
     public static final class Strings {
         private final StringBuilder joined = new StringBuilder();
         private final NumberRuns lengths = new NumberRuns();
@@ -116,7 +118,7 @@ public final class Runs {
             lengths.add(text.length());
         }
 
-        /** The last call. */
+        /** Finishes the encoding and returns it. */
         public ByteWriter end() {
             ByteWriter out = new ByteWriter(joined.length() + 16);
             out.string(joined);
@@ -187,7 +189,7 @@ public final class Runs {
             return value;
         }
 
-        /** A number that cannot be negative. */
+        /** Returns the next number, and throws if it is negative. */
         long positive() {
             long next = next();
             if (next < 0) {

@@ -3,7 +3,7 @@ package dev.starling.document.wire;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a {@link StructWriter} of the same format writes. */
+/** Decodes the fields of an update that a {@link StructWriter} of the same format has written. */
 public interface StructReader {
     static StructReader format1(byte[] update) {
         return new Format1.Reader(new ByteReader(update));
@@ -13,10 +13,10 @@ public interface StructReader {
         return new Format2.Reader(new ByteReader(update));
     }
 
-    /** Where values are read, and what all that was read weighs. */
+    /** Returns the underlying reader, which also counts the memory of the decoded values. */
     ByteReader in();
 
-    /** A value of documents of old versions: a text that has JSON. */
+    /** Reads a value in the legacy encoding, which is a JSON string. */
     default @Nullable Object jsonText() {
         String text = string();
         in().weigh(Values.weight(null));
@@ -27,7 +27,7 @@ public interface StructReader {
 
     long client();
 
-    /** The client of a unit to the left; its clock comes next. */
+    /** Reads the client of a left origin. Its clock follows. */
     long leftClient();
 
     long leftClock();

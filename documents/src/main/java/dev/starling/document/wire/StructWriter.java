@@ -3,24 +3,24 @@ package dev.starling.document.wire;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the parts of an update in their order; each format puts them elsewhere. */
+/** Encodes the fields of an update in order. The two formats lay them out differently. */
 public interface StructWriter {
-    /** A writer of update format 1, which providers exchange. */
+    /** Returns a writer of update format 1, which Yjs providers exchange. */
     static StructWriter format1() {
         return new Format1.Writer();
     }
 
-    /** A writer of update format 2, which is smaller for documents with much history. */
+    /** Returns a writer of update format 2, which is smaller for documents with a long history. */
     static StructWriter format2() {
         return new Format2.Writer();
     }
 
-    /** Numbers that both formats have at one place: how many of something follow, first clocks. */
+    /** Writes a number that has no column of its own, such as a count or a first clock. */
     void number(long value);
 
     void client(long id);
 
-    /** The unit to the left when something was inserted, or the item that holds a type. */
+    /** Writes the id of a left origin, or of the item that holds the parent type. */
     void left(long client, long clock);
 
     void right(long client, long clock);
@@ -29,7 +29,7 @@ public interface StructWriter {
 
     void string(CharSequence text);
 
-    /** Whether a parent is a root, which has a name. */
+    /** Writes whether the parent is a named root. */
     void root(boolean named);
 
     void type(int number);
@@ -40,13 +40,13 @@ public interface StructWriter {
 
     void bytes(Bytes value);
 
-    /** A value that format 1 has as a text. */
+    /** Writes a value that format 1 encodes as JSON. */
     void json(@Nullable Object value);
 
-    /** A word that comes again and again: the key of a format, the name of an element. */
+    /** Writes a frequently repeated string, such as an attribute key or an element name. */
     void key(String word);
 
-    /** Begins the deletions of a client. */
+    /** Starts the delete set of a client. */
     void deletionsOf(long client);
 
     void deletion(long clock, long length);

@@ -1,6 +1,6 @@
 package dev.starling.document.wire;
 
-/** JavaScript's {@code undefined}, which is not its {@code null}. */
+/** JavaScript's {@code undefined}, which differs from {@code null}. */
 public enum Undefined {
     VALUE;
 

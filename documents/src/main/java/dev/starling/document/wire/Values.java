@@ -11,25 +11,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Plain values, and lib0's way to write them: a tag for the kind, then what it needs. */
+/** Converts plain values, and encodes them in lib0's "any" format: a type tag followed by the content. */
 public final class Values {
-    /** Deeper ones are refused. */
+    /** The maximum nesting depth of a value. */
     static final int DEPTH_MAX = 1000;
 
-    /** Each level of lists within lists may claim all the bytes that are left. */
+    /** Limits the initial capacity of a list, because each level of nested lists could claim all remaining bytes. */
     private static final int RESERVED_MAX = 16;
 
     private static final long WHOLE_MAX = 1L << 53;
     private static final long INDEX_MAX = 0xffff_fffeL;
 
-    /** Bytes of memory that a value takes beside its letters, about: an object and the reference to it. */
+    /** The approximate memory use of a value without its characters, in bytes: an object and a reference to it. */
     private static final int WEIGHT = 48;
-    /** The same of a map, and of each of its entries. */
+    /** The additional memory use of a map, in bytes. */
     private static final int MAP_WEIGHT = 128;
 
     private Values() {}
 
-    /** Bytes of memory that a value takes, about. */
+    /** Returns the approximate memory use of a value in bytes. */
     public static long weight(@Nullable Object value) {
         if (value instanceof String text) {
             return WEIGHT + 2L * text.length();
@@ -54,7 +54,7 @@ public final class Values {
         return weight;
     }
 
-    /** Reads JSON that has come from a reader, whose values count there before they are made. */
+    /** Parses JSON, and counts its values against the reader's memory limit before they are created. */
     static @Nullable Object json(String text, ByteReader from) {
         for (int i = 0; i < text.length(); i++) {
             switch (text.charAt(i)) {
@@ -66,7 +66,10 @@ public final class Values {
         return unmodifiable(Json.parse(text));
     }
 
-    /** Documents hand out the values that they store. Changing one would alter this copy, and its snapshots, without an update. */
+    /**
+     * Makes a parsed value unmodifiable. Documents return their stored values, and changing one would alter this
+     * replica without an update.
+     */
     private static @Nullable Object unmodifiable(@Nullable Object parsed) {
         if (parsed instanceof List<?> list) {
             List<@Nullable Object> all = new ArrayList<>(list.size());
@@ -93,7 +96,8 @@ public final class Values {
 
     private static @Nullable Object of(@Nullable Object given, int depth) {
         if (depth > DEPTH_MAX) {
-            throw new IllegalArgumentException("a value with more than " + DEPTH_MAX + " levels, or within itself");
+            throw new IllegalArgumentException(
+                    "a value with more than " + DEPTH_MAX + " levels, or one that contains itself");
         }
         return switch (given) {
             case null -> null;
@@ -171,7 +175,7 @@ public final class Values {
         return number(value);
     }
 
-    /** A number of JavaScript. */
+    /** Returns a JavaScript number as a Long if it is whole, and as a Double otherwise. */
     static Object number(double value) {
         boolean whole = value == Math.rint(value) && Math.abs(value) <= WHOLE_MAX;
         return whole && !isNegativeZero(value) ? (Object) (long) value : (Object) value;
@@ -181,7 +185,7 @@ public final class Values {
         return value == 0 && Double.doubleToRawLongBits(value) != 0;
     }
 
-    /** JavaScript's order of an object's fields: those that look like the index of an array first, ascending. */
+    /** Orders fields as JavaScript does: keys that look like array indices come first, in ascending order. */
     static Map<String, @Nullable Object> ordered(Map<String, @Nullable Object> fields) {
         Map<Long, String> indices = new TreeMap<>();
         for (String key : fields.keySet()) {
@@ -215,7 +219,7 @@ public final class Values {
         return Long.parseLong(key) <= INDEX_MAX;
     }
 
-    /** Writes a value; what {@link #of} returns. */
+    /** Encodes a value that {@link #of} has returned. */
     public static void write(ByteWriter out, @Nullable Object value) {
         if (value instanceof Long whole && Math.abs(whole) <= Integer.MAX_VALUE) {
             out.u8(125);

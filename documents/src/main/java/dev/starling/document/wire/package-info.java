@@ -1,8 +1,10 @@
 /**
- * How shared documents are written: the values and streams of lib0, and the two formats of Yjs 13's updates. See docs/protocol/documents.md.
+ * The encoding of shared documents: the primitives of lib0, and the two update formats of Yjs 13. See
+ * docs/protocol/documents.md.
  *
- * <p>Values are those of JavaScript: {@code null}, {@link dev.starling.document.wire.Undefined}, Boolean, Long and Double (whole numbers
- * are Long, but for −0), BigInteger, String, {@link dev.starling.core.Bytes}, List, and Map with text as keys.
+ * <p>JavaScript values are represented as {@code null}, {@link dev.starling.document.wire.Undefined}, Boolean, Long
+ * (for whole numbers other than −0), Double, BigInteger, String, {@link dev.starling.core.Bytes}, List, and Map with
+ * string keys.
  */
 @NullMarked
 package dev.starling.document.wire;

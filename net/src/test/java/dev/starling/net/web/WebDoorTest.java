@@ -248,8 +248,8 @@ class WebDoorTest {
         Eventually.holds(() -> refused.size() == 2);
         assertThat(refused)
                 .containsExactlyInAnyOrder(
-                        "a browser at the signalling: a message that is too long to be passed on",
-                        "a browser in the room \"plan\": a message that is not understood");
+                        "a browser at the signalling: a message that is too long to forward",
+                        "a browser in the room \"plan\": a malformed message");
     }
 
     @Test

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Where two sides leave messages for each other. */
+/** The server's state for one mailbox, in which two sides leave messages for each other. */
 final class Mailbox {
     static final int SIDES_MAX = 2;
 
     final String id;
-    /** The number by which it was found; empty for one that was opened by its id. */
+    /** The nameplate, or an empty string if the mailbox was opened by its id. */
     final String nameplate;
-    /** The sides that have been here, and whether they still are. */
+    /** The sides that have used the mailbox, and whether each still has it open. */
     final Map<String, Boolean> sides = new LinkedHashMap<>();
-    /** Those that still need the number. */
+    /** The sides that have claimed the nameplate, and whether each still holds its claim. */
     final Map<String, Boolean> claims = new LinkedHashMap<>();
 
     final List<Map<String, @Nullable Object>> messages = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Mailbox {
         usedNs = nowNs;
     }
 
-    /** Whether there is room for this side, or it is here. */
+    /** Returns whether this side is already a member, or the mailbox has a free slot. */
     boolean admits(String side) {
         return sides.containsKey(side) || sides.size() < SIDES_MAX;
     }

@@ -1,16 +1,16 @@
 package dev.starling.wormhole.mailbox;
 
-/** What happens to a mailbox server. */
+/** An input of {@link MailboxServer}. */
 public sealed interface MailboxInput {
-    /** Somebody has connected by WebSocket; the number is never used twice. */
+    /** A client has connected by WebSocket. Its number is never reused. */
     record Joined(long visitor) implements MailboxInput {}
 
-    /** A message of theirs, in a text frame or a binary one. */
+    /** A client has sent a message, in a text or a binary frame. */
     record Said(long visitor, String text) implements MailboxInput {}
 
-    /** Their connection has ended. */
+    /** A client's connection has ended. */
     record Left(long visitor) implements MailboxInput {}
 
-    /** The deadline has come. */
+    /** The deadline has passed. */
     record Tick() implements MailboxInput {}
 }

@@ -3,14 +3,14 @@ package dev.starling.wormhole.mailbox;
 import java.time.Duration;
 
 /**
- * How much a mailbox server keeps for others.
+ * The storage limits of a mailbox server.
  *
- * @param mailboxes of all together; another one is refused
- * @param mailboxBytes all messages of one
- * @param bytes all messages of all
- * @param idle after which a mailbox goes that nobody is connected to
+ * @param mailboxes the maximum number of mailboxes
+ * @param mailboxBytes the total size of the messages in one mailbox
+ * @param bytes the total size of all messages
+ * @param idle the time after which a mailbox without connected clients is removed
  */
 public record MailboxLimits(int mailboxes, long mailboxBytes, long bytes, Duration idle) {
-    /** A text of a million letters fits into a mailbox, and a thousand people into the server. */
+    /** Limits that allow a text of a million characters, and a thousand users at once. */
     public static final MailboxLimits DEFAULT = new MailboxLimits(2_000, 4 << 20, 12 << 20, Duration.ofMinutes(11));
 }

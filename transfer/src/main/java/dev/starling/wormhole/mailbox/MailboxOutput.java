@@ -1,13 +1,13 @@
 package dev.starling.wormhole.mailbox;
 
-/** What a mailbox server wants to be done. */
+/** An output of {@link MailboxServer}. */
 public sealed interface MailboxOutput {
-    /** A text, in a text frame: some programs understand nothing else. */
+    /** Sends a message in a text frame, because some clients accept no other kind. */
     record Send(long visitor, String text) implements MailboxOutput {}
 
-    /** A connection is to be closed, with the reason for its person. */
+    /** Closes a connection with a human-readable reason. */
     record Dismiss(long visitor, String reason) implements MailboxOutput {}
 
-    /** Something has changed that is worth keeping over a restart: {@link MailboxServer#snapshot}. */
+    /** Signals that the persistent state has changed; see {@link MailboxServer#snapshot}. */
     record Changed() implements MailboxOutput {}
 }

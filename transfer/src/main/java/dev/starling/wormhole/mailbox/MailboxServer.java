@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the two sides of a wormhole meet by a number, and leave messages for each other that the server cannot read. Answers as magic-wormhole's server does; but a third side
- * that was refused does not keep the first two out.
+ * The state machine of a mailbox server. Two sides meet under a nameplate and leave encrypted messages for each other.
+ * It responds like magic-wormhole's server, except that a refused third side does not lock out the first two.
  */
 public final class MailboxServer implements Machine<MailboxInput, MailboxOutput> {
     private static final int NAME_CHARS_MAX = 200;
@@ -24,7 +24,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     private static final double MS = 1_000;
     private static final char[] BASE_32 = "abcdefghijklmnopqrstuvwxyz234567".toCharArray();
 
-    /** Somebody's connection. */
+    /** The state of one client connection. */
     private static final class Visitor {
         @Nullable
         String space;
@@ -44,19 +44,24 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     private final MailboxLimits limits;
     private final String notice;
     private final Map<Long, Visitor> visitors = new HashMap<>();
-    /** By application, then by id. */
+    /** The mailboxes, by application id and then by mailbox id. */
     private final Map<String, Map<String, Mailbox>> spaces = new LinkedHashMap<>();
 
     private long bytes;
     private long lookNs = Env.NEVER;
 
-    /** @param notice what everybody who comes is to read; may be empty */
+    /**
+     * Creates a server.
+     *
+     * @param limits the storage limits
+     * @param notice a message of the day for every client, or an empty string
+     */
     public MailboxServer(MailboxLimits limits, String notice) {
         this.limits = limits;
         this.notice = notice;
     }
 
-    /** Mailboxes that there are. */
+    /** Returns the number of mailboxes. */
     public int mailboxes() {
         return spaces.values().stream().mapToInt(Map::size).sum();
     }
@@ -93,7 +98,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     private static void answer(
             long visitor, String type, Map<String, ? extends @Nullable Object> fields, Env<? super MailboxOutput> env) {
@@ -103,7 +108,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         env.out(new MailboxOutput.Send(visitor, JsonValues.write(message)));
     }
 
-    /** What cannot be done as it was asked for; the connection stays. */
+    /** A request that is answered with an error. The connection stays open. */
     private static final class Wrong extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -193,7 +198,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         return spaces.getOrDefault(space, Map.of());
     }
 
-    // ---- numbers
+    // ---- nameplates
 
     private Optional<Mailbox> named(String space, String nameplate) {
         return boxes(space).values().stream()
@@ -211,7 +216,9 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         answer(number, "allocated", Map.of("nameplate", free), env);
     }
 
-    /** Short ones first; at random, so that nobody guesses the next. */
+    /**
+     * Returns a free nameplate. It prefers short ones, and chooses at random so that the next one cannot be guessed.
+     */
     private String free(String space, Env<?> env) throws Wrong {
         for (int from = 1; from <= PLACES_MAX; from *= 10) {
             List<String> free = new ArrayList<>();
@@ -310,7 +317,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         named(space, nameplate).ifPresent(box -> {
             box.claims.replace(visitor.side, false);
             if (!box.isClaimed()) {
-                // The number is free again; the mailbox stays for those who have it.
+                // The nameplate is free again. The mailbox remains for the sides that have opened it.
                 box.claims.clear();
             }
             tidy(space, box);
@@ -359,7 +366,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         stored.put("id", message.get("id"));
         int length = JsonValues.write(stored).length();
         if (box.bytes + length > limits.mailboxBytes() || bytes + length > limits.bytes()) {
-            throw new Wrong("too much for this server; say less, or send it as a file");
+            throw new Wrong("the message is too large for this server; shorten it, or send it as a file");
         }
         stored.put("server_rx", env.epochMs() / MS);
         box.messages.add(stored);
@@ -428,9 +435,9 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
                         }));
     }
 
-    // ---- over a restart
+    // ---- persistence
 
-    /** All that is needed to go on after a restart; connections are made anew. */
+    /** Returns the state that must survive a restart. Clients reconnect by themselves. */
     public Bytes snapshot() {
         List<Map<String, Object>> all = new ArrayList<>();
         spaces.forEach((space, boxes) -> boxes.values().forEach(box -> {
@@ -447,9 +454,9 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     }
 
     /**
-     * Goes on where another life has ended; before anything else happens.
+     * Restores a snapshot. Call it before the first input.
      *
-     * @return false where this is no snapshot: then the server begins without
+     * @return false if the bytes are not a snapshot, in which case the server starts empty
      */
     public boolean restore(Bytes snapshot, long nowNs) {
         if (snapshot.isEmpty()) {

@@ -1,4 +1,4 @@
-/** The server where the two sides of a wormhole meet (docs/protocol/wormhole.md). */
+/** The mailbox server of magic-wormhole, at which the two sides of a wormhole meet. See docs/protocol/wormhole.md. */
 @NullMarked
 package dev.starling.wormhole.mailbox;
 

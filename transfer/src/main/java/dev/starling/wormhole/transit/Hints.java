@@ -8,16 +8,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one side can be reached for the file itself.
+ * The connection hints of one side: where it can be reached for the file data.
  *
- * @param direct at the computer
- * @param relays where somebody passes on what both say
+ * @param direct the addresses on which it listens
+ * @param relays the transit relays that it uses
  */
 public record Hints(List<Place> direct, List<Place> relays) {
     private static final int PLACES_MAX = 20;
     private static final int HOST_CHARS_MAX = 253;
 
-    /** A port of TCP; the host is an address or a name. */
+    /** A TCP endpoint. The host is an IP address or a name. */
     public record Place(String host, int port) {
         private Map<String, @Nullable Object> told() {
             Map<String, @Nullable Object> told = new LinkedHashMap<>();
@@ -47,13 +47,13 @@ public record Hints(List<Place> direct, List<Place> relays) {
         }
     }
 
-    /** Keeps copies. */
+    /** Creates hints with copies of the lists. */
     public Hints {
         direct = List.copyOf(direct);
         relays = List.copyOf(relays);
     }
 
-    /** The message that tells them. */
+    /** Returns the transit message that contains these hints. */
     public Map<String, @Nullable Object> message() {
         List<Object> hints = new ArrayList<>(direct.stream().map(Place::told).toList());
         relays.forEach(relay -> hints.add(Map.of("type", "relay-v1", "hints", List.of(relay.told()))));
@@ -63,7 +63,10 @@ public record Hints(List<Place> direct, List<Place> relays) {
         return Map.of("transit", transit);
     }
 
-    /** Those in a message; empty where it is about something else. Hints of other kinds are left out, as is what is too much. */
+    /**
+     * Parses a transit message. The result is empty for another message. Unknown kinds of hints, and those beyond the
+     * limit, are ignored.
+     */
     public static Optional<Hints> of(Map<?, ?> message) {
         if (!(message.get("transit") instanceof Map<?, ?> transit)) {
             return Optional.empty();

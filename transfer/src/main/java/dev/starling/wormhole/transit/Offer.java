@@ -5,23 +5,25 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody wants to give, as wormholes say it. */
+/** An offer in magic-wormhole's file transfer protocol. */
 public sealed interface Offer {
-    /** A short text: it is the offer itself. */
+    /** A short text, which the offer contains completely. */
     record Text(String text) implements Offer {}
 
     /** One file. */
     record File(String name, long bytes) implements Offer {}
 
     /**
-     * A folder, which travels as a zip file.
+     * A folder, which is transferred as a zip file.
      *
-     * @param zipBytes how much will come
-     * @param bytes of all its files
+     * @param name the name of the folder
+     * @param zipBytes the size of the zip file
+     * @param bytes the total size of the files
+     * @param files the number of files
      */
     record Folder(String name, long zipBytes, long bytes, long files) implements Offer {}
 
-    /** The message by which it is offered. */
+    /** Returns the offer message. */
     default Map<String, @Nullable Object> message() {
         return Map.of(
                 "offer",
@@ -48,7 +50,7 @@ public sealed interface Offer {
         return map;
     }
 
-    /** What is offered in a message; empty where nothing is that this program understands. */
+    /** Parses an offer. The result is empty if the message contains none of a supported kind. */
     static Optional<Offer> of(Map<?, ?> message) {
         if (!(message.get("offer") instanceof Map<?, ?> offer)) {
             return Optional.empty();
@@ -74,12 +76,12 @@ public sealed interface Offer {
         return Optional.empty();
     }
 
-    /** The message by which a text, or something else, is taken. */
+    /** Returns the message that accepts a text, or a file or folder. */
     static Map<String, @Nullable Object> accepted(boolean text) {
         return Map.of("answer", Map.of(text ? "message_ack" : "file_ack", "ok"));
     }
 
-    /** The message by which anything is given up, with the reason for the other side's person. */
+    /** Returns the message that rejects or cancels a transfer, with a reason for the other user. */
     static Map<String, @Nullable Object> refused(String reason) {
         return Map.of("error", reason);
     }

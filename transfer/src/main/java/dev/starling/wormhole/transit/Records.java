@@ -4,11 +4,14 @@ import dev.starling.identity.SecretBox;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** One direction of a connection on which files travel: sealed pieces that are numbered, so that none can be left out, repeated or moved. */
+/**
+ * One direction of a transit connection. Its records are encrypted and numbered, so that none can be dropped, repeated
+ * or reordered.
+ */
 public final class Records {
-    /** Before each: how long it is. */
+    /** The size of the length prefix of a record. */
     public static final int LENGTH_BYTES = 4;
-    /** What the protocol advises; senders use 16 KiB. */
+    /** The maximum record size that the protocol recommends. Senders use 16 KiB. */
     public static final int BYTES_MAX = 64 << 20;
 
     private static final int NUMBER_AT = SecretBox.NONCE_BYTES - Long.BYTES;
@@ -20,7 +23,11 @@ public final class Records {
         this(key, 0);
     }
 
-    /** @param number of the next record */
+    /**
+     * Creates a direction.
+     *
+     * @param number the sequence number of the next record
+     */
     Records(byte[] key, long number) {
         box = new SecretBox(key);
         this.number = number;
@@ -32,18 +39,18 @@ public final class Records {
         return nonce;
     }
 
-    /** How long a record is that has so many bytes in it. */
+    /** Returns the size of a record with {@code length} bytes of content. */
     public static int sealedBytes(int length) {
         return LENGTH_BYTES + SecretBox.OVERHEAD + length;
     }
 
-    /** Seals the next one into {@code out}, with its length before it. */
+    /** Encrypts the next record into {@code out}, including its length prefix. */
     public void seal(byte[] in, int from, int length, byte[] out, int to) {
         ByteBuffer.wrap(out).putInt(to, SecretBox.OVERHEAD + length);
         box.seal(next(), in, from, length, out, to + LENGTH_BYTES);
     }
 
-    /** The next one's content; {@code in} is without the length. Null when it is not the next one of the other side. */
+    /** Decrypts the next record, given without its length prefix. Returns null if it is forged or out of order. */
     public byte @Nullable [] open(byte[] in) {
         byte[] nonce = next();
         for (int i = 0; i < nonce.length; i++) {

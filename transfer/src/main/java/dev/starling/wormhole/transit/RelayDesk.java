@@ -11,42 +11,43 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Brings two connections together whose owners share a secret, so that bytes can go from one to the other. Whoever has the connections does what the answers say and hands in what
- * comes until two have met. For one thread at a time.
+ * The matching logic of a transit relay: it pairs two connections that present the same token. The caller owns the
+ * connections, passes in their data until they are paired, and performs the returned actions. This class is not
+ * thread-safe.
  */
 public final class RelayDesk {
     private static final int LINE_BYTES_MAX = 1024;
     private static final Pattern REQUEST =
             Pattern.compile("please relay ([0-9a-zA-Z]{64})(?: for side ([0-9a-zA-Z]{16}))?");
 
-    /** What is to be done with a connection. */
+    /** An action that the caller performs on a connection. */
     public sealed interface Answer {
-        /** Write a line to it and close it. */
+        /** Write the line to the connection, and close it. */
         record Refuse(long connection, String line) implements Answer {}
 
-        /** Close it: another one of the same side has been chosen. */
+        /** Close the connection, because another one of the same side was selected. */
         record Spare(long connection) implements Answer {}
 
-        /** Write {@code ok} to both; from now on what comes from one goes to the other. */
+        /** Write {@code ok} to both connections, and then forward the data between them. */
         record Join(long first, long second) implements Answer {}
     }
 
     private record Waiting(long connection, String side) {}
 
     private final Map<Long, StringBuilder> lines = new HashMap<>();
-    /** Those who have said what they want, by token, oldest first. */
+    /** The connections that have sent their request, by token, oldest first. */
     private final Map<String, List<Waiting>> waiting = new LinkedHashMap<>();
 
     private final Map<Long, String> tokens = new HashMap<>();
 
     public RelayDesk() {}
 
-    /** Connections that have not met another. */
+    /** Returns the number of unpaired connections. */
     public int waiting() {
         return lines.size() + tokens.size();
     }
 
-    /** Bytes of a connection that has not met another; takes them all. */
+    /** Consumes data from an unpaired connection, and returns the resulting actions. */
     public List<Answer> received(long connection, ByteBuffer data) {
         if (tokens.containsKey(connection)) {
             left(connection);
@@ -95,7 +96,7 @@ public final class RelayDesk {
         return List.of();
     }
 
-    /** A connection has ended that had not met another. */
+    /** Removes an unpaired connection that has ended. */
     public void left(long connection) {
         lines.remove(connection);
         String token = tokens.remove(connection);
@@ -108,7 +109,7 @@ public final class RelayDesk {
         }
     }
 
-    /** The bytes of a line. */
+    /** Encodes a line in ASCII. */
     public static byte[] bytes(String line) {
         return line.getBytes(StandardCharsets.US_ASCII);
     }

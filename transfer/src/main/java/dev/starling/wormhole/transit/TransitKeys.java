@@ -4,13 +4,13 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import java.nio.charset.StandardCharsets;
 
-/** What is said on a plain connection before files travel on it, and under which keys they do. */
+/** The handshake lines and record keys of a transit connection. */
 public final class TransitKeys {
-    /** What the sender writes on the one connection that is used. */
+    /** The line with which the sender selects a connection. */
     public static final String GO = "go\n";
-    /** What it may write on the others. */
+    /** The line that the sender may write on the other connections. */
     public static final String NEVERMIND = "nevermind\n";
-    /** What a relay says when both are there. */
+    /** The line that a relay sends when it has paired two connections. */
     public static final String RELAYED = "ok\n";
 
     private final byte[] key;
@@ -27,7 +27,7 @@ public final class TransitKeys {
         return Bytes.wrap(bytes).hex();
     }
 
-    /** The first line of one side, by which it shows that it is the one. */
+    /** Returns the handshake line with which a side proves that it knows the key. */
     public String greeting(boolean sender) {
         return sender
                 ? "transit sender " + hex(derive("transit_sender")) + " ready\n\n"
@@ -35,15 +35,15 @@ public final class TransitKeys {
     }
 
     /**
-     * What a relay has to know to bring the two together.
+     * Returns the request that lets a relay pair the two sides.
      *
-     * @param side 16 random hexadecimal digits, the same on all connections of one side
+     * @param side 16 random hexadecimal digits, which are the same on all connections of one side
      */
     public String relayRequest(String side) {
         return "please relay " + hex(derive("transit_relay_token")) + " for side " + side + "\n";
     }
 
-    /** What one side writes after the greetings. */
+    /** Returns the cipher for the records that a side writes after the handshake. */
     public Records records(boolean sender) {
         return records(sender, 0);
     }

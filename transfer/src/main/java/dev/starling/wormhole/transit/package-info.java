@@ -1,4 +1,7 @@
-/** What the two sides offer each other, and the plain connections on which it travels (docs/protocol/wormhole.md). */
+/**
+ * The offers and the transit protocol of magic-wormhole: connection hints, handshake, encrypted records and relay. See
+ * docs/protocol/wormhole.md.
+ */
 @NullMarked
 package dev.starling.wormhole.transit;
 

@@ -152,7 +152,7 @@ class MailboxServerTest {
         server = new MailboxServer(new MailboxLimits(2, 1_000, 1_500, Duration.ofMinutes(1)), "");
         says("a", "{\"type\":\"open\",\"mailbox\":\"1\"}");
         says("a", "{\"type\":\"add\",\"phase\":\"0\",\"body\":\"" + "00".repeat(600) + "\"}");
-        assertThat(last("a")).contains("too much for this server");
+        assertThat(last("a")).contains("too large for this server");
         says("b", "{\"type\":\"open\",\"mailbox\":\"2\"}");
         says("c", "{\"type\":\"open\",\"mailbox\":\"3\"}");
         assertThat(last("c")).contains("full");
