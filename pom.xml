@@ -598,7 +598,8 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
-                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path</lint>
+                    <!-- Java 21 has no unnamed variables, so a test must name a resource that it only closes (try). -->
+                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path,-try</lint>
                     <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
                   </compilerArgs>
                 </configuration>
