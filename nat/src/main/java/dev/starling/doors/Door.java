@@ -2,14 +2,14 @@ package dev.starling.doors;
 
 import java.util.Locale;
 
-/** A port of this machine that strangers are to reach through the router. */
+/** A port to map: a local port that should accept inbound traffic through the router. */
 public record Door(Kind kind, int port) {
-    /** What is spoken there. */
+    /** The transport protocol. */
     public enum Kind {
         TCP(6),
         UDP(17);
 
-        /** As in the IP header, and in PCP. */
+        /** The IP protocol number, which PCP also uses. */
         final int number;
 
         Kind(int number) {
@@ -19,11 +19,11 @@ public record Door(Kind kind, int port) {
 
     public Door {
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("a port lies in 1…65535, not " + port);
+            throw new IllegalArgumentException("the port must be 1 to 65535, not " + port);
         }
     }
 
-    /** Such as {@code tcp 4001}. */
+    /** Returns a text such as {@code tcp 4001}. */
     @Override
     public String toString() {
         return kind.name().toLowerCase(Locale.ROOT) + " " + port;

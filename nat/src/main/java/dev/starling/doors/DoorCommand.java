@@ -2,24 +2,25 @@ package dev.starling.doors;
 
 import dev.starling.core.Bytes;
 
-/** What a {@link DoorMachine} is told to do. */
+/** A command for the port mapper, {@link DoorMachine}. */
 public sealed interface DoorCommand {
-    /** Strangers are to reach this port. Nothing is asked before the first of these. */
+    /** Maps a port. The machine sends nothing before the first of these commands. */
     record Open(Door door) implements DoorCommand {}
 
-    /** They are no longer to. */
+    /** Deletes the mapping of a port. */
     record Shut(Door door) implements DoorCommand {}
 
-    /** Deletes all that was asked for; {@link DoorEvent.Left} follows within two seconds. */
+    /** Deletes all mappings. {@link DoorEvent.Left} follows within two seconds. */
     record Leave() implements DoorCommand {}
 
     /**
-     * The answer to a {@link DoorEvent.Call}: all that came until the router closed, or until {@link HttpAnswer#isWhole}.
+     * The response to a {@link DoorEvent.Call}: everything received until the router closed the connection, or until
+     * {@link HttpAnswer#isWhole} was true.
      *
-     * @param data at most {@link HttpAnswer#BYTES_MAX}
+     * @param data the response, of at most {@link HttpAnswer#BYTES_MAX} bytes
      */
     record Answered(long call, Bytes data) implements DoorCommand {}
 
-    /** A call that came to nothing, and why, for people. */
+    /** An HTTP request has failed, for the given human-readable reason. */
     record Unanswered(long call, String reason) implements DoorCommand {}
 }

@@ -3,17 +3,19 @@ package dev.starling.doors;
 import dev.starling.core.IpAddress;
 
 /**
- * Whom to ask, and how patiently.
+ * The configuration of the port mapper: the router's address, the leases and the timeouts.
  *
- * @param router the default gateway's address in the local network
- * @param self our own address there, which the questions come from
- * @param leaseSeconds what is asked for
- * @param upnpLeaseSeconds for UPnP, which does not tell when it has forgotten: its mappings are renewed more often
- * @param firstWaitNs for the answer to a datagram; each repetition waits twice as long (RFC 6886 §3.1: 250 ms)
- * @param tries how often a datagram is sent: nine in the RFC, fewer here as further ways wait
- * @param callWaitNs for the answer to a call
- * @param lookNs how often the router is asked whether it is still the same
- * @param againNs when it is asked anew after a failure
+ * @param router the address of the default gateway in the local network
+ * @param self our own address in that network, from which the requests are sent
+ * @param leaseSeconds the requested lease for PCP and NAT-PMP
+ * @param upnpLeaseSeconds the requested lease for UPnP, which is shorter because UPnP does not reveal a router restart
+ * @param firstWaitNs the initial retransmission timeout of a datagram, which doubles with each attempt (RFC 6886 §3.1:
+ *     250 ms)
+ * @param tries the number of transmissions of a datagram. The RFC specifies nine; fewer are used because other
+ *     protocols wait for their turn
+ * @param callWaitNs the timeout of an HTTP request
+ * @param lookNs the interval at which the router is checked for a restart or a new external address
+ * @param againNs the delay before a failed mapping is retried
  */
 public record DoorConfig(
         IpAddress router,
@@ -25,14 +27,14 @@ public record DoorConfig(
         long callWaitNs,
         long lookNs,
         long againNs) {
-    /** What RFC 6886 §3.3 recommends. */
+    /** The lease that RFC 6886 §3.3 recommends. */
     public static final int LEASE_SECONDS = 7200;
 
     private static final int UPNP_LEASE_SECONDS = 1200;
     private static final long MILLISECOND = 1_000_000;
     private static final long SECOND = 1000 * MILLISECOND;
 
-    /** The usual numbers. */
+    /** Returns the default configuration for the given addresses. */
     public static DoorConfig of(IpAddress router, IpAddress self) {
         return new DoorConfig(
                 router,
@@ -46,7 +48,7 @@ public record DoorConfig(
                 300 * SECOND);
     }
 
-    /** The same with other leases, at least 8 s. */
+    /** Returns a copy with the given lease in seconds, which is raised to at least 8. */
     public DoorConfig lease(int seconds) {
         int most = Math.max(8, seconds);
         return new DoorConfig(

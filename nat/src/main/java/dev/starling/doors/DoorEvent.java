@@ -3,29 +3,32 @@ package dev.starling.doors;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 
-/** What a {@link DoorMachine} tells. */
+/** An event from the port mapper, {@link DoorMachine}. */
 public sealed interface DoorEvent {
     /**
-     * The router lets in what comes for {@code outer}; told again at each renewal.
+     * The router forwards {@code outer} to the local port. The event is repeated at each renewal.
      *
-     * @param outer its outer address and port; a private address where another router stands behind it
-     * @param way {@code pcp}, {@code nat-pmp} or {@code upnp}
+     * @param outer the external address and port; the address is private if there is another NAT upstream
+     * @param way the protocol used: {@code pcp}, {@code nat-pmp} or {@code upnp}
      */
     record Opened(Door door, Endpoint outer, String way, int leaseSeconds) implements DoorEvent {}
 
     /**
-     * The router does not let anything in there, or does so no longer; it is asked again after minutes.
+     * The port could not be mapped, or its mapping was lost. The machine retries after some minutes.
      *
-     * @param reason for people: what each way of asking came to
+     * @param reason a human-readable description of the outcome of each protocol
      */
     record Failed(Door door, String reason) implements DoorEvent {}
 
-    /** Over TCP: send this to the same router, and tell what comes back by {@link DoorCommand.Answered}. */
+    /**
+     * Asks the driver to send an HTTP request to the router over TCP, and to report the response with
+     * {@link DoorCommand.Answered}.
+     */
     record Call(long number, int port, Bytes request) implements DoorEvent {}
 
-    /** Something came that was no answer of the router, and was dropped; a code for counters. */
+    /** A datagram that was not a response from the router was dropped. The code is for counters. */
     record Ignored(String code) implements DoorEvent {}
 
-    /** Nothing is left that was asked for, as far as the router answers. */
+    /** All mappings have been deleted, as far as the router responded. */
     record Left() implements DoorEvent {}
 }

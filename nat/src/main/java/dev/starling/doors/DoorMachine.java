@@ -18,21 +18,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps ports mapped by one router. It speaks from socket 0, bound to {@link DoorConfig#self}, and only once something is to be mapped.
- * Each way of asking has one question under way at most.
+ * The port mapper, which creates and renews port mappings on one router. It sends from socket 0, which is bound to
+ * {@link DoorConfig#self}, and only once there is a port to map. Each protocol has at most one request in flight.
  */
 public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, DatagramOutput<DoorEvent>> {
     private static final long SECOND = 1_000_000_000L;
-    /** RFC 6887 §11.2.1: never more often. */
+    /** The minimum interval between renewals (RFC 6887 §11.2.1). */
     private static final long RENEWAL_NS = 4 * SECOND;
-    /** Somebody waits for the end. */
+    /** The number of transmissions during shutdown, which is low because the caller is waiting. */
     private static final int LAST_TRIES = 2;
 
     private static final long FAREWELL_NS = 1500 * 1_000_000L;
     private static final int DOORS_MAX = 16;
 
     private final DoorConfig config;
-    /** In the order in which they are preferred. */
+    /** The protocol sessions, in order of preference. */
     private final List<Talk> talks;
 
     private final Map<Door, OpenDoor> doors = new LinkedHashMap<>();
@@ -40,7 +40,9 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
     private long calls;
     private long nowNs;
     private boolean leaving;
-    /** When those who have not answered by then are left alone: their mappings end with the lease. */
+    /**
+     * The time at which the shutdown stops waiting for responses. The remaining mappings then expire with their leases.
+     */
     private long farewellNs = Env.NEVER;
 
     private boolean left;
@@ -79,7 +81,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
     private Env<? super DatagramOutput<DoorEvent>> env() {
         Env<? super DatagramOutput<DoorEvent>> lent = env;
         if (lent == null) {
-            throw new IllegalStateException("nothing is being handled");
+            throw new IllegalStateException("the environment is available only inside handle()");
         }
         return lent;
     }
@@ -88,7 +90,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         env().out(new DatagramOutput.Notify<>(event));
     }
 
-    // ---- what comes ----
+    // ---- inputs ----
 
     private void command(DoorCommand command) {
         switch (command) {
@@ -115,14 +117,14 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             env().random().nextBytes(nonce);
             doors.put(door, new OpenDoor(door, Bytes.wrap(nonce), nowNs));
         } else if (!leaving) {
-            tell(new DoorEvent.Failed(door, "a host maps " + DOORS_MAX + " ports at most"));
+            tell(new DoorEvent.Failed(door, "a host can map at most " + DOORS_MAX + " ports"));
         }
     }
 
     private void leave() {
         leaving = true;
         farewellNs = nowNs + FAREWELL_NS;
-        // What was asked for may be granted yet: it is deleted as well.
+        // A request in flight may still be granted, so its mapping is deleted as well.
         talks.forEach(Talk::stop);
         doors.values().forEach(door -> door.shut = true);
     }
@@ -143,7 +145,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         }
         for (Talk talk : talks) {
             Step.Ask ask = talk.ask;
-            // Answers to searches may come from any port of a device.
+            // An SSDP response may come from any port of the device.
             boolean answers =
                     ask != null && !ask.call() && (ask.port() == from.port() || ask.port() == GatewayText.SEARCH_PORT);
             if (answers && answered(talk, data)) {
@@ -153,13 +155,13 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         tell(new DoorEvent.Ignored("no-answer"));
     }
 
-    /** Whether it was one. */
+    /** Passes data to the session's pending request, and returns whether it was a response to that request. */
     private boolean answered(Talk talk, byte[] data) {
         Step.Ask ask = talk.ask;
         Step next = ask == null ? null : ask.answered().then(data, nowNs);
         if (next == null) {
             if (ask != null && ask.call()) {
-                talk.over(new Step.Refused("it answered with nothing that makes sense"));
+                talk.over(new Step.Refused("the router sent an invalid response"));
             }
             return false;
         }
@@ -173,13 +175,13 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
     private void mapAgain(Talk talk) {
         for (OpenDoor door : doors.values()) {
             if (door.by == talk && door.outer != null) {
-                // One whose clock jumps about is not asked without end.
+                // The minimum interval prevents endless renewals if the router's epoch is erratic.
                 door.nextNs = Math.max(nowNs, door.sinceNs + RENEWAL_NS);
             }
         }
     }
 
-    // ---- one talk ----
+    // ---- exchanges ----
 
     private void begin(Talk talk, Step first, Consumer<Step> end) {
         talk.begins(end);
@@ -214,7 +216,10 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         }
     }
 
-    /** Repeats the search by multicast. The third try asks for the other targets by multicast, and later ones by unicast. */
+    /**
+     * Repeats the SSDP search by multicast. The third attempt also searches for the other targets by multicast, and
+     * later ones by unicast.
+     */
     private void repeatSearch(int tries) {
         List<String> targets = GatewayText.TARGETS;
         env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody(targets.getFirst())));
@@ -245,7 +250,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         }
     }
 
-    // ---- what is to be done ----
+    // ---- scheduling ----
 
     private void goOn() {
         for (OpenDoor door : List.copyOf(doors.values())) {
@@ -284,10 +289,13 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         }
     }
 
-    /** The first way that the router speaks and has not refused; empty while that is not known, and after all have failed. */
+    /**
+     * Returns the first protocol that the router supports and that has not refused this port. The result is empty while
+     * probes are pending, and after all protocols have failed.
+     */
     private Optional<Talk> wayFor(OpenDoor door) {
         if (door.failed) {
-            // From the beginning: the router may be another by now, or its settings.
+            // Probe all protocols again, because the router or its settings may have changed.
             door.failed = false;
             talks.forEach(talk -> talk.standing = Standing.UNKNOWN);
         }
@@ -340,7 +348,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         String reason = end instanceof Step.Refused(String why) ? why : "";
         long leftNs = door.untilNs - nowNs;
         if (door.outer != null && talk.standing == Standing.SILENT && leftNs > 2 * RENEWAL_NS) {
-            // It holds for a while yet, and the router may only be restarting.
+            // The lease is still valid for a while, and the router may only be restarting.
             talk.standing = Standing.SPEAKS;
             door.nextNs = nowNs + leftNs / 2;
             return;
@@ -350,7 +358,10 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         door.refused.put(talk, reason);
     }
 
-    /** A router that has restarted says so in its answer; until then nobody would know before half of the lease. */
+    /**
+     * Polls the router, whose response reveals a restart. Without polling, a lost mapping would go unnoticed until half
+     * the lease had passed.
+     */
     private void look() {
         boolean any = doors.values().stream().anyMatch(door -> door.outer != null);
         lookNs = any ? nowNs + config.lookNs() : Env.NEVER;
@@ -363,7 +374,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         });
         used.forEach(talk -> begin(talk, talk.way.look(), end -> {
             if (talk.standing == Standing.SILENT) {
-                // It may be restarting; what it says afterwards will tell.
+                // The router may be restarting. A later response will show that.
                 talk.standing = Standing.SPEAKS;
             } else if (end instanceof Step.Refused) {
                 lost(talk);
@@ -371,7 +382,10 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         }));
     }
 
-    /** It is no longer what it was, such as UPnP at another port: all that it had mapped is asked for from the beginning. */
+    /**
+     * Handles a protocol that no longer works as before, such as UPnP on a changed port. All its ports are mapped from
+     * scratch.
+     */
     private void lost(Talk talk) {
         talk.standing = Standing.UNKNOWN;
         for (OpenDoor door : doors.values()) {
@@ -393,7 +407,7 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             next = Math.min(next, talk.dueNs);
         }
         for (OpenDoor door : doors.values()) {
-            // What was due has been begun, or waits for a talk to end.
+            // A mapping that was due has been requested already, or is waiting for a session to become free.
             if (door.nextNs > nowNs) {
                 next = Math.min(next, door.nextNs);
             }

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The texts of UPnP: the search (SSDP), requests, and calls in SOAP (UPnP Device Architecture 1.1 §1.3, §3.2; WANIPConnection:1 §2.4). */
+/**
+ * Builds and parses UPnP messages: SSDP searches, description requests and SOAP actions (UPnP Device Architecture 1.1
+ * §1.3, §3.2; WANIPConnection:1 §2.4).
+ */
 final class GatewayText {
-    /** Where devices hear searches. */
+    /** The SSDP port. */
     static final int SEARCH_PORT = 1900;
 
-    /** Where all devices of the network hear them; those of UPnP 1.0 need not hear any other. */
+    /** The SSDP multicast group. UPnP 1.0 devices need not respond to unicast searches. */
     static final Endpoint EVERYBODY = new Endpoint(IpAddress.parse("239.255.255.250"), SEARCH_PORT);
 
     private static final int SERVICES_MAX = 4;
@@ -30,21 +33,24 @@ final class GatewayText {
             "urn:schemas-upnp-org:service:WANPPPConnection:1",
             "upnp:rootdevice");
 
-    /** What an address of the router names. */
+    /** The port and path of a URL on the router. */
     record Place(int port, String path) {}
 
-    /** What calls are made to. */
+    /** The control URL and type of a service, which SOAP actions are sent to. */
     record Control(Place place, String service) {}
 
     private GatewayText() {}
 
-    /** Sent to the router alone (§1.3.2), which then answers at once; devices of later versions answer as well. */
+    /**
+     * Returns a unicast search (§1.3.2), to which the router responds immediately. Devices of later versions respond
+     * too.
+     */
     static byte[] search(IpAddress router, String target) {
         return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + new Endpoint(router, SEARCH_PORT)
                 + "\r\nMAN: \"ssdp:discover\"\r\nST: " + target + "\r\n\r\n");
     }
 
-    /** Sent to {@link #EVERYBODY}, who answers within a second. */
+    /** Returns a search for {@link #EVERYBODY}, to which devices respond within one second. */
     static byte[] searchEverybody(String target) {
         return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + EVERYBODY + "\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: "
                 + target + "\r\n\r\n");
@@ -55,7 +61,11 @@ final class GatewayText {
                 + "\r\nCONNECTION: close\r\n\r\n");
     }
 
-    /** @param arguments in the order that the service's description has, which some routers insist on */
+    /**
+     * Returns a SOAP request.
+     *
+     * @param arguments the arguments in the order of the service description, which some routers require
+     */
     static byte[] call(IpAddress router, Control control, String action, Map<String, String> arguments) {
         StringBuilder body = new StringBuilder("<?xml version=\"1.0\"?>\r\n")
                 .append("<s:Envelope xmlns:s=\"http://schemas.xmlsoap.org/soap/envelope/\"")
@@ -69,12 +79,18 @@ final class GatewayText {
                 + "\"\r\nCONTENT-LENGTH: " + body.length() + "\r\nCONNECTION: close\r\n\r\n" + body);
     }
 
-    /** All that is written here is ASCII: what comes from the router is checked by {@link #place} and {@link #controls}. */
+    /**
+     * Encodes ASCII text. The parts that come from the router have been checked by {@link #place} and
+     * {@link #controls}.
+     */
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Empty unless it is an address of the router itself: nobody else is asked, whatever it says. */
+    /**
+     * Parses a URL, or returns empty unless it points to the router itself. No other host is contacted, whatever the
+     * router sends.
+     */
     static Optional<Place> place(String location, IpAddress router) {
         try {
             URI uri = new URI(location);
@@ -96,13 +112,13 @@ final class GatewayText {
     }
 
     /**
-     * The services that map ports, in a description.
+     * Returns the port mapping services in a device description.
      *
-     * @param from where the description was, which addresses in it are relative to
+     * @param from the location of the description, against which relative URLs are resolved
      */
     static List<Control> controls(byte[] description, Place from, IpAddress router) {
         List<Map<String, String>> elements = XmlFields.of(description).orElseGet(List::of);
-        // UPnP 1.0 may take calls at another port than that of the description.
+        // With URLBase, a UPnP 1.0 device may accept actions on a different port from that of its description.
         Place root = elements.stream()
                 .flatMap(element -> place(element.getOrDefault("URLBase", ""), router).stream())
                 .findFirst()

@@ -7,29 +7,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a router's web server says (RFC 9112): a status, headers, and a body whose length is told, which comes in chunks, or which ends
- * with the connection. The first lines alone are what SSDP answers with.
+ * An HTTP response from a router (RFC 9112): status, headers and a body that is delimited by Content-Length, by chunked
+ * encoding or by the end of the connection. An SSDP response has the same format without a body.
  *
- * @param headers by name in lower case; of several with one name the first
+ * @param headers the headers by lower-case name; of repeated headers, the first
  */
 public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
-    /** A description of a router takes a few thousand. */
+    /** The maximum size of a response. A router's description takes a few kilobytes. */
     public static final int BYTES_MAX = 64 << 10;
 
     private static final int HEADERS_MAX = 64;
 
-    /** Whether nothing is missing, so that nobody needs to wait for the connection's end. */
+    /** Returns whether the response is complete, so that the caller need not wait for the connection to close. */
     public static boolean isWhole(byte[] data) {
         return read(data, false).isPresent();
     }
 
-    /** All that came until the end; empty where it is no such answer, or a part of it is missing. */
+    /**
+     * Parses all bytes received until the connection closed. Returns empty if the response is malformed or incomplete.
+     */
     public static Optional<HttpAnswer> of(byte[] data) {
         return read(data, true);
     }
 
     private static Optional<HttpAnswer> read(byte[] data, boolean ended) {
-        // One character for each byte, so that places in the text are places in the data.
+        // Latin-1 maps each byte to one character, so offsets in the text equal offsets in the data.
         String text = new String(data, StandardCharsets.ISO_8859_1);
         int end = text.indexOf("\r\n\r\n");
         if (end < 0 || data.length > BYTES_MAX) {
@@ -53,7 +55,7 @@ public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
                 .map(body -> new HttpAnswer(status.get(), headers, body.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /** {@code HTTP/1.1 200 OK}. */
+    /** Parses a status line such as {@code HTTP/1.1 200 OK}. */
     private static Optional<Integer> status(String line) {
         boolean is = line.matches("HTTP/1\\.[0-9] [1-9][0-9]{2}( .*)?");
         return is ? Optional.of(Integer.parseInt(line.substring(9, 12))) : Optional.empty();
@@ -91,7 +93,7 @@ public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
         }
     }
 
-    /** Negative where it is none, or more than any answer has. */
+    /** Parses a length. The result is negative if the length is invalid or exceeds the size limit. */
     private static int number(String digits, int radix) {
         try {
             int value = digits.length() > 6 ? -1 : Integer.parseInt(digits, radix);

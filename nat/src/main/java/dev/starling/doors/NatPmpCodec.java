@@ -4,9 +4,12 @@ import dev.starling.core.IpAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The bytes of NAT-PMP: version 0, an opcode, and for answers the opcode + 128, a result and the epoch (RFC 6886 §3.2, §3.3). */
+/**
+ * Encodes and decodes NAT-PMP messages (RFC 6886 §3.2, §3.3). A message begins with version 0 and an opcode. A response
+ * has the opcode plus 128, a result code and the epoch.
+ */
 final class NatPmpCodec {
-    /** Where routers listen, in NAT-PMP as in PCP. */
+    /** The server port of both NAT-PMP and PCP. */
     public static final int PORT = 5351;
 
     private static final int ANSWER = 128;
@@ -52,7 +55,7 @@ final class NatPmpCodec {
                 .putInt((int) epochSeconds);
     }
 
-    /** Empty where it is none, such as PCP's, whose version is 2. */
+    /** Decodes a message, or returns empty if it is not valid NAT-PMP. A PCP message, for example, has version 2. */
     public static Optional<NatPmpMessage> decode(byte[] data) {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (data.length < 2 || in.get() != 0) {

@@ -2,30 +2,35 @@ package dev.starling.doors;
 
 import dev.starling.core.IpAddress;
 
-/** What is said in NAT-PMP (RFC 6886 §3). */
+/** A NAT-PMP message (RFC 6886 §3). */
 sealed interface NatPmpMessage {
-    /** What is your outer address? */
+    /** A request for the router's external address. */
     record AddressWanted() implements NatPmpMessage {}
 
     /**
-     * Map this port.
+     * A request to map a port.
      *
-     * @param outerPort the one that is wished for; 0 for any
-     * @param leaseSeconds 0 deletes
+     * @param outerPort the suggested external port; 0 for any
+     * @param leaseSeconds the requested lease; 0 deletes the mapping
      */
     record MappingWanted(Door door, int outerPort, int leaseSeconds) implements NatPmpMessage {}
 
-    /** @param epochSeconds how long the router has kept its mappings */
+    /**
+     * The response with the external address.
+     *
+     * @param epochSeconds the time since the router's mapping table was initialized
+     */
     record Address(long epochSeconds, IpAddress outer) implements NatPmpMessage {}
 
-    /** A port is mapped, or no longer where the lease is 0. */
+    /** The response that confirms a mapping, or its deletion if the lease is 0. */
     record Mapping(long epochSeconds, Door door, int outerPort, int leaseSeconds) implements NatPmpMessage {}
 
     /**
-     * No.
+     * An error response.
      *
-     * @param opcode of the question: 0 address, 1 UDP, 2 TCP
-     * @param result 1 version, 2 not authorized, 3 network failure, 4 out of resources, 5 unknown opcode
+     * @param opcode the opcode of the request: 0 address, 1 UDP, 2 TCP
+     * @param result the result code: 1 unsupported version, 2 not authorized, 3 network failure, 4 out of resources, 5
+     *     unsupported opcode
      */
     record Refused(int opcode, int result, long epochSeconds) implements NatPmpMessage {}
 }

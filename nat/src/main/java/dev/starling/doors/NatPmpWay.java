@@ -5,7 +5,7 @@ import dev.starling.core.IpAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** NAT-PMP: the outer address is one question, the port another. */
+/** The NAT-PMP client. The external address and the port mapping each take one request. */
 final class NatPmpWay implements Way {
     private final int leaseSeconds;
     private final RouterEpoch epoch = new RouterEpoch();
@@ -66,14 +66,14 @@ final class NatPmpWay implements Way {
         }
     }
 
-    /** RFC 6886 §3.5. */
+    /** Describes a result code (RFC 6886 §3.5). */
     private static String reason(int result) {
         return switch (result) {
-            case 1 -> "it speaks another version";
-            case 2 -> "it is set to refuse this";
-            case 3 -> "it has no outer address";
-            case 4 -> "it has no room for more";
-            case 5 -> "it does not know the request";
+            case 1 -> "the router does not support this protocol version";
+            case 2 -> "the router is configured to refuse port mappings";
+            case 3 -> "the router has no external address";
+            case 4 -> "the router has no room for more mappings";
+            case 5 -> "the router does not support the request";
             default -> "result " + result;
         };
     }
@@ -96,8 +96,8 @@ final class NatPmpWay implements Way {
 
     static Step granted(Endpoint at, int leaseSeconds) {
         return at.port() == 0 || leaseSeconds == 0
-                ? new Step.Refused("it gave no port")
-                // More than 68 years: a negative number here.
+                ? new Step.Refused("the router assigned no port")
+                // A lease of more than 68 years is negative as an int.
                 : new Step.Granted(at, leaseSeconds < 0 ? Integer.MAX_VALUE : leaseSeconds);
     }
 

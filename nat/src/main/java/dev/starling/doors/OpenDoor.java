@@ -7,27 +7,27 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What has become of a port that is to be mapped. */
+/** The state of one port that is mapped or waiting to be mapped. */
 final class OpenDoor {
     final Door door;
     private final Bytes nonce;
-    /** Who maps it, or has been asked to. */
+    /** The session that has mapped the port or is requesting the mapping. */
     @Nullable
     Talk by;
 
     @Nullable
     Endpoint outer;
-    /** When the router said yes the last time, and until when. */
+    /** The time at which the mapping was last granted. The next field is its expiry time. */
     long sinceNs;
 
     long untilNs = Env.NEVER;
-    /** When it is to be asked for, at first or again. */
+    /** The time of the next request or renewal. */
     long nextNs;
-    /** No way has led to a mapping the last time. */
+    /** Whether all protocols failed in the last attempt. */
     boolean failed;
-    /** It is to be deleted. */
+    /** Whether the mapping is to be deleted. */
     boolean shut;
-    /** Who says no, and why. */
+    /** The sessions that have refused this port, with their reasons. */
     final Map<Talk, String> refused = new LinkedHashMap<>();
 
     OpenDoor(Door door, Bytes nonce, long nowNs) {
@@ -36,7 +36,7 @@ final class OpenDoor {
         nextNs = nowNs;
     }
 
-    /** The same port outside as inside, where nobody has been given another. */
+    /** Returns the request for this port. It suggests the current external port, or else the internal one. */
     Wish wish() {
         Endpoint known = outer;
         return new Wish(door, nonce, known == null ? door.port() : known.port());

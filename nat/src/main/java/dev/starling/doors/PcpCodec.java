@@ -5,9 +5,12 @@ import dev.starling.core.IpAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The bytes of PCP: 24 of header, 36 more for MAP; IPv4 addresses are mapped into IPv6 (RFC 6887 §7.1, §7.2, §11.1). */
+/**
+ * Encodes and decodes PCP messages: a 24-byte header, and 36 more bytes for MAP. IPv4 addresses are sent as IPv4-mapped
+ * IPv6 addresses (RFC 6887 §7.1, §7.2, §11.1).
+ */
 final class PcpCodec {
-    /** The version that a PCP message begins with. */
+    /** The version in the first byte of a PCP message. */
     public static final int VERSION = 2;
 
     static final int NONCE_BYTES = 12;
@@ -60,7 +63,10 @@ final class PcpCodec {
         return put(out, mapping.outer());
     }
 
-    /** Empty where it is none that we know, such as NAT-PMP's, whose version is 0. */
+    /**
+     * Decodes a message, or returns empty if it is not a supported PCP message. A NAT-PMP message, for example, has
+     * version 0.
+     */
     public static Optional<PcpMessage> decode(byte[] data) {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (data.length < HEADER_BYTES || in.get() != VERSION) {

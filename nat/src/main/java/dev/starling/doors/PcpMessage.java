@@ -3,55 +3,59 @@ package dev.starling.doors;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 
-/** What is said in PCP, without its options (RFC 6887 §7, §11, §14). */
+/** A PCP message, without options (RFC 6887 §7, §11, §14). */
 sealed interface PcpMessage {
     /**
-     * A mapping as both sides name it.
+     * The payload of a MAP request or response.
      *
-     * @param nonce 12 bytes that only the owner knows: who has them may renew and delete
-     * @param outerPort wished for or given; 0 for any
-     * @param outer likewise
+     * @param nonce 12 secret bytes that authorize the renewal and deletion of the mapping
+     * @param outerPort the suggested or assigned external port; 0 for any
+     * @param outer the suggested or assigned external address
      */
     record Mapping(Bytes nonce, Door door, int outerPort, IpAddress outer) {}
 
-    /** Are you there? Changes nothing. */
+    /** An ANNOUNCE request, which probes for a server without changing any state. */
     record AnnounceWanted(IpAddress client) implements PcpMessage {}
 
     /**
-     * Map this port.
+     * A MAP request.
      *
      * @param client our address as the router sees it
-     * @param leaseSeconds 0 deletes
+     * @param leaseSeconds the requested lease; 0 deletes the mapping
      */
     record MappingWanted(IpAddress client, Mapping mapping, int leaseSeconds) implements PcpMessage {}
 
-    /** @param epochSeconds how long the router has kept its mappings */
+    /**
+     * An ANNOUNCE response.
+     *
+     * @param epochSeconds the time since the router's mapping table was initialized
+     */
     record Announced(long epochSeconds) implements PcpMessage {}
 
-    /** A port is mapped, or no longer where the lease is 0. */
+    /** The response that confirms a mapping, or its deletion if the lease is 0. */
     record Mapped(long epochSeconds, Mapping mapping, int leaseSeconds) implements PcpMessage {}
 
     /**
-     * No.
+     * An error response.
      *
-     * @param opcode of the question: 0 ANNOUNCE, 1 MAP
-     * @param result as {@link #reason}
+     * @param opcode the opcode of the request: 0 ANNOUNCE, 1 MAP
+     * @param result the result code; see {@link #reason}
      */
     record Refused(int opcode, int result, long epochSeconds) implements PcpMessage {}
 
-    /** What a result says (RFC 6887 §7.4). */
+    /** Describes a result code (RFC 6887 §7.4). */
     static String reason(int result) {
         return switch (result) {
-            case 1 -> "it speaks another version";
-            case 2 -> "it is set to refuse this";
-            case 3 -> "it found the request malformed";
-            case 4 -> "it does not know MAP";
-            case 7 -> "it has a problem with its network";
-            case 8 -> "it has no room for more";
-            case 9 -> "it does not map this protocol";
-            case 10 -> "this machine has all the ports that it gives to one";
-            case 11 -> "it cannot give this port";
-            case 12 -> "another router stands between";
+            case 1 -> "the router does not support this protocol version";
+            case 2 -> "the router is configured to refuse port mappings";
+            case 3 -> "the router rejected the request as malformed";
+            case 4 -> "the router does not support the MAP opcode";
+            case 7 -> "the router reports a network failure";
+            case 8 -> "the router has no room for more mappings";
+            case 9 -> "the router does not map this transport protocol";
+            case 10 -> "this machine has exceeded its quota of mappings on the router";
+            case 11 -> "the router cannot provide this port";
+            case 12 -> "there is another NAT between this machine and the router";
             default -> "result " + result;
         };
     }

@@ -5,7 +5,7 @@ import dev.starling.core.IpAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** PCP, which tells the outer address with the port. */
+/** The PCP client. One MAP response contains both the external address and the port. */
 final class PcpWay implements Way {
     private final IpAddress self;
     private final int leaseSeconds;
@@ -32,11 +32,11 @@ final class PcpWay implements Way {
         return new Step.Ask(false, NatPmpCodec.PORT, bytes, (data, nowNs) -> {
             Optional<PcpMessage> message = PcpCodec.decode(data);
             if (message.isEmpty()) {
-                // RFC 6887 §9: a server of NAT-PMP refuses the version in its own words.
+                // RFC 6887 §9: a NAT-PMP server rejects the version with a NAT-PMP error response.
                 return NatPmpCodec.decode(data)
                                 .filter(other -> other instanceof NatPmpMessage.Refused no && no.result() == 1)
                                 .isPresent()
-                        ? new Step.Refused("it speaks NAT-PMP only")
+                        ? new Step.Refused("the router supports only NAT-PMP")
                         : null;
             }
             return switch (message.get()) {
@@ -77,7 +77,7 @@ final class PcpWay implements Way {
                 reading);
     }
 
-    /** Whether an answer is about this mapping: who does not know the nonce has not seen the question. */
+    /** Returns whether a response refers to this mapping. The nonce proves that the sender has seen the request. */
     private static boolean about(Wish wish, PcpMessage.Mapping mapping) {
         return mapping.nonce().equals(wish.nonce()) && mapping.door().equals(wish.door());
     }

@@ -5,9 +5,12 @@ import dev.starling.core.IpAddress;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** A router's side of NAT-PMP and PCP. Pure data, virtual time. */
+/**
+ * A NAT-PMP and PCP server, which is the router's side of both protocols. It does no I/O, and the caller supplies the
+ * time.
+ */
 public final class PortService {
-    /** Where routers listen. */
+    /** The server port. */
     public static final int PORT = NatPmpCodec.PORT;
 
     private static final long SECOND = 1_000_000_000L;
@@ -27,12 +30,12 @@ public final class PortService {
         this.table = table;
     }
 
-    /** Its clock begins anew; the table has been cleared by others. */
+    /** Restarts the epoch. The caller clears the mapping table. */
     public void restart(long nowNs) {
         startedNs = nowNs;
     }
 
-    /** What it answers to a datagram; empty for nothing. */
+    /** Returns the response to a datagram, or empty if it gets no response. */
     public Optional<byte[]> answer(IpAddress client, byte[] data, long nowNs) {
         long epoch = (nowNs - startedNs) / SECOND;
         if (data.length > 1 && data[0] == PcpCodec.VERSION) {
@@ -51,7 +54,7 @@ public final class PortService {
         return (int) Math.min(wishedSeconds & 0xffffffffL, leaseSecondsMost);
     }
 
-    /** The outer port, 0 where it is deleted; empty where the router refuses. */
+    /** Creates or deletes a mapping. Returns the external port, 0 after a deletion, or empty if the router refuses. */
     private OptionalInt map(IpAddress client, Door door, int outerPort, int leaseSeconds, long nowNs) {
         Endpoint inner = new Endpoint(client, door.port());
         if (leaseSeconds == 0) {

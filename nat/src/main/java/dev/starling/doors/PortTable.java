@@ -4,19 +4,19 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.OptionalInt;
 
-/** The port mappings of a router. */
+/** The port mapping table of a router. */
 public interface PortTable {
-    /** The router's outer address, or what it says that it is. */
+    /** Returns the external address that the router reports. */
     IpAddress external();
 
     /**
-     * Lets in what comes for an outer port.
+     * Maps an external port to an internal endpoint.
      *
-     * @param outerPort the one that is wished for; 0 for any
-     * @return the one that it is; empty where the router refuses
+     * @param outerPort the suggested external port; 0 for any
+     * @return the assigned external port, or empty if the router refuses
      */
     OptionalInt open(Door.Kind kind, Endpoint inner, int outerPort, long untilNs);
 
-    /** No longer. */
+    /** Deletes the mapping to an internal endpoint. */
     void shut(Door.Kind kind, Endpoint inner);
 }

@@ -1,8 +1,8 @@
 package dev.starling.doors;
 
 /**
- * Whether a router has restarted: it tells how long it has kept its mappings, and that clock may run late by an eighth and two
- * seconds (RFC 6886 §3.6).
+ * Detects router restarts from the epoch in its responses. The router's clock may lag by one eighth of the elapsed time
+ * plus two seconds (RFC 6886 §3.6).
  */
 final class RouterEpoch {
     private static final long SECOND = 1_000_000_000L;
@@ -12,7 +12,7 @@ final class RouterEpoch {
     private long seconds;
     private long atNs;
 
-    /** What an answer says; true where mappings made before are gone. */
+    /** Records the epoch of a response, and returns whether the router has lost its earlier mappings. */
     boolean restarted(long saidSeconds, long nowNs) {
         long elapsed = (nowNs - atNs) / SECOND;
         boolean behind = known && saidSeconds + GRACE_SECONDS < seconds + elapsed - elapsed / 8;

@@ -3,17 +3,17 @@ package dev.starling.doors;
 import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
 
-/** How a talk with the router goes on. */
+/** The next step of an exchange with the router: another request, or a result. */
 sealed interface Step {
     /**
-     * Asks, and goes on with what comes back.
+     * Sends a request and continues with its response.
      *
-     * @param call over TCP, or else by a datagram, which is repeated
-     * @param port the router's
+     * @param call true for an HTTP request over TCP; false for a datagram, which is retransmitted
+     * @param port the router's port
      */
     record Ask(boolean call, int port, byte[] question, Answer answered) implements Step {}
 
-    /** What follows from an answer; null where it is none to this question. */
+    /** Computes the next step from received data, or returns null if the data is not a response to the request. */
     interface Answer {
         @Nullable
         Step then(byte[] data, long nowNs);
@@ -22,9 +22,9 @@ sealed interface Step {
     /** The port is mapped. */
     record Granted(Endpoint outer, int leaseSeconds) implements Step {}
 
-    /** That is done, or the router speaks this way. */
+    /** The operation has succeeded. For a probe, this means that the router supports the protocol. */
     record Done() implements Step {}
 
-    /** It does not, or it says no. */
+    /** The router does not support the protocol, or has refused the request. */
     record Refused(String reason) implements Step {}
 }

@@ -4,9 +4,9 @@ import dev.starling.core.Env;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One way of asking the router, and the question that it waits with. */
+/** The state of one port mapping protocol: whether the router supports it, and the request in flight. */
 final class Talk {
-    /** What is known of the router. */
+    /** Whether the router supports the protocol. */
     enum Standing {
         UNKNOWN,
         SPEAKS,
@@ -15,17 +15,17 @@ final class Talk {
 
     final Way way;
     Standing standing = Standing.UNKNOWN;
-    /** Why it is of no use, for people. */
-    String reason = "not asked";
+    /** The human-readable reason why the protocol is unusable. */
+    String reason = "not tried";
 
     Step.@Nullable Ask ask;
-    /** What the end of the talk is told to. */
+    /** The callback for the result of the current exchange. */
     private Consumer<Step> end = step -> {};
 
     int tries;
     long waitNs;
     long dueNs = Env.NEVER;
-    /** The number of the call that is waited for. */
+    /** The number of the HTTP request in flight. */
     long call;
 
     Talk(Way way) {
@@ -40,7 +40,7 @@ final class Talk {
         end = whenOver;
     }
 
-    /** Waits for nothing any more. */
+    /** Abandons the request in flight. */
     void stop() {
         ask = null;
         dueNs = Env.NEVER;

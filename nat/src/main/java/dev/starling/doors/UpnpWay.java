@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** UPnP's Internet Gateway Device: a search, a description, then calls. */
+/**
+ * The UPnP Internet Gateway Device client. It performs an SSDP search, fetches the device description and then invokes
+ * SOAP actions.
+ */
 final class UpnpWay implements Way {
     private static final int INVALID_ARGUMENTS = 402;
     private static final int ACTION_FAILED = 501;
@@ -31,9 +34,12 @@ final class UpnpWay implements Way {
     private final int leaseSeconds;
     private @Nullable Control control;
     private @Nullable IpAddress outer;
-    /** The locations that answered the current search. A router may consist of several devices, of which one maps ports. */
+    /**
+     * The locations that responded to the current search. A router may consist of several devices, of which one maps
+     * ports.
+     */
     private final Set<String> locations = new HashSet<>();
-    /** Why the last of those devices was of no use. */
+    /** The reason why the last of those devices was unusable. */
     private String rejection = "";
 
     private Step.@Nullable Ask describing;
@@ -58,7 +64,7 @@ final class UpnpWay implements Way {
         return search();
     }
 
-    /** Searches again, because the answers of other devices were dropped while this one was examined. */
+    /** Searches again, because the responses of other devices were dropped while this one was examined. */
     private Step reject(String reason) {
         rejection = reason;
         return locations.size() < DEVICES_MAX ? search() : new Step.Refused(reason);
@@ -85,7 +91,7 @@ final class UpnpWay implements Way {
             }
             return GatewayText.place(location, router)
                     .map(this::describe)
-                    .orElseGet(() -> reject("its description lies elsewhere: " + shortened(location)));
+                    .orElseGet(() -> reject("the device description is not on the router: " + shortened(location)));
         });
     }
 
@@ -99,12 +105,12 @@ final class UpnpWay implements Way {
                     .filter(answer -> answer.status() == 200)
                     .map(answer -> GatewayText.controls(answer.body(), place, router))
                     .orElseGet(List::of);
-            return all.isEmpty() ? reject("its description has no service that maps ports") : choose(all);
+            return all.isEmpty() ? reject("the device description lists no port mapping service") : choose(all);
         });
         return describing;
     }
 
-    /** A router for DSL lists a service for each kind of line; the one in use has an outer address. */
+    /** Selects the service that has an external address. A DSL router lists one service for each type of connection. */
     private Step choose(List<Control> left) {
         control = left.getFirst();
         List<Control> others = left.subList(1, left.size());
@@ -120,7 +126,7 @@ final class UpnpWay implements Way {
                 code -> choose(others));
     }
 
-    /** A call; what it answers with, or a number for why not. */
+    /** Invokes a SOAP action, and continues with either its output arguments or its error code. */
     private Step call(
             String action,
             Map<String, String> arguments,
@@ -128,7 +134,7 @@ final class UpnpWay implements Way {
             Function<Integer, Step> failed) {
         Control at = control;
         if (at == null) {
-            return new Step.Refused("it has not been found");
+            return new Step.Refused("no gateway device has been found");
         }
         byte[] question = GatewayText.call(router, at, action, arguments);
         return new Step.Ask(true, at.place().port(), question, (data, nowNs) -> {
@@ -150,9 +156,9 @@ final class UpnpWay implements Way {
     private static Step refused(int code) {
         return new Step.Refused(
                 switch (code) {
-                    case 0 -> "it answered with nothing that makes sense";
-                    case 606 -> "it is set to refuse this";
-                    case CONFLICT -> "the ports that were tried are taken";
+                    case 0 -> "the router sent an invalid response";
+                    case 606 -> "the router is configured to refuse port mappings";
+                    case CONFLICT -> "all requested ports are already in use";
                     default -> "error " + code;
                 });
     }
@@ -165,7 +171,7 @@ final class UpnpWay implements Way {
                     Optional<IpAddress> ip = ip(fields.getOrDefault("NewExternalIPAddress", ""));
                     forgotten |= ip.isPresent() && outer != null && !ip.get().equals(outer);
                     outer = ip.orElse(outer);
-                    return ip.map(then).orElseGet(() -> new Step.Refused("it has no outer address"));
+                    return ip.map(then).orElseGet(() -> new Step.Refused("the router has no external address"));
                 },
                 UpnpWay::refused);
     }
@@ -200,7 +206,7 @@ final class UpnpWay implements Way {
                 arguments,
                 fields -> new Step.Granted(new Endpoint(ip, outerPort), leaseSeconds),
                 code -> {
-                    // Some routers report a limited lease as 402, and a port that is taken as 501.
+                    // Some routers reject a finite lease with error 402, and report a port conflict as error 501.
                     if ((code == ONLY_PERMANENT || code == INVALID_ARGUMENTS) && !permanent) {
                         permanent = true;
                         return map(wish, ip, outerPort, tries);

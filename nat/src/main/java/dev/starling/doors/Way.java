@@ -1,17 +1,20 @@
 package dev.starling.doors;
 
-/** A language that routers understand. Each method begins a talk; there is one at a time. */
+/**
+ * The client side of a port mapping protocol. Each operation returns the first step of an exchange, and only one
+ * exchange runs at a time.
+ */
 interface Way {
-    /** Such as {@code nat-pmp}. */
+    /** Returns the protocol's name, such as {@code nat-pmp}. */
     String name();
 
-    /** Whether the router speaks it; changes nothing there. */
+    /** Probes whether the router supports the protocol, without changing its state. */
     Step greet();
 
-    /** Whether it is still the same; {@link #forgotten} says so afterwards. */
+    /** Polls the router for a restart or a new external address, which {@link #forgotten} reports afterwards. */
     Step look();
 
-    /** Returns the next step after a request got no answer. */
+    /** Returns the next step after a request got no response. */
     default Step unanswered(Step.Ask ask, String reason) {
         return new Step.Refused(reason);
     }
@@ -20,6 +23,6 @@ interface Way {
 
     Step shut(Wish wish);
 
-    /** Whether answers since the last call have shown that the router has restarted or has another outer address. */
+    /** Returns whether any response since the last call has shown a router restart or a new external address. */
     boolean forgotten();
 }

@@ -3,9 +3,9 @@ package dev.starling.doors;
 import dev.starling.core.Bytes;
 
 /**
- * A mapping that a way is to ask for.
+ * A mapping to request from the router.
  *
- * @param nonce that the router knows it by in PCP
- * @param outerPort that it had or is to have
+ * @param nonce the value that identifies the mapping in PCP
+ * @param outerPort the current or suggested external port
  */
 record Wish(Door door, Bytes nonce, int outerPort) {}

@@ -14,15 +14,16 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * XML as a list of elements with the texts of their children by name: all that descriptions and answers of routers need. Prefixes are
- * left out, as routers choose them freely. A document type is refused, and with it entities that grow or name files.
+ * Parses XML into a list of elements, each a map from child names to their text. This is sufficient for the
+ * descriptions and responses of routers. Namespace prefixes are dropped, because routers choose them freely. A DTD is
+ * rejected, which prevents entity expansion and external entity attacks.
  */
 final class XmlFields {
     private static final int DEPTH_MAX = 32;
 
     private XmlFields() {}
 
-    /** In the order in which the elements end; empty where it is no such document. */
+    /** Returns the elements in the order of their end tags, or empty if the document is malformed or rejected. */
     static Optional<List<Map<String, String>>> of(byte[] document) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -38,7 +39,7 @@ final class XmlFields {
             return read(
                     factory.createXMLStreamReader(new ByteArrayInputStream(document, start, document.length - start)));
         } catch (XMLStreamException | RuntimeException malformed) {
-            // The JDK's reader answers some malformed documents with exceptions of its own.
+            // The JDK's parser throws runtime exceptions for some malformed documents.
             return Optional.empty();
         }
     }
@@ -75,7 +76,7 @@ final class XmlFields {
                     text.setLength(0);
                 }
                 default -> {
-                    // Comments and instructions say nothing here.
+                    // Comments and processing instructions are ignored.
                 }
             }
         }

@@ -1,25 +1,27 @@
 /**
- * Doors in a home router: it is asked to let in what strangers send to a port of its own, and to hand it to a port of this machine.
- * Three languages for the same wish: PCP (RFC 6887), NAT-PMP (RFC 6886), and UPnP's Internet Gateway Device with its search
- * (SSDP), its description in XML and its calls in SOAP.
+ * Port mapping, by which a home router forwards one of its external ports to a port of this machine. Three protocols
+ * are supported: PCP (RFC 6887), NAT-PMP (RFC 6886) and UPnP Internet Gateway Device, which consists of SSDP discovery,
+ * an XML description and SOAP actions.
  *
  * <pre>
- *   Open(tcp 4001) ──► which of them does the router speak?        questions that change nothing, all three at once
- *                        │ the first of PCP, NAT-PMP, UPnP that does
+ *   Open(tcp 4001) ──► which protocols does the router support?     read-only probes, all three in parallel
+ *                        │ the first supported one of PCP, NAT-PMP, UPnP
  *                        ▼
- *                      map ── refused, silent ──► the next one ── none left ──► Failed, again after minutes
+ *                      map ── refused or timed out ──► next protocol ── none left ──► Failed, retry after minutes
  *                        │ granted
  *                        ▼
- *                      Opened(outer address) ◄── at half of the lease, or when the router has forgotten (its epoch)
+ *                      Opened(external address) ◄── renewed at half the lease, or when the epoch shows a restart
  *                        │ Leave
  *                        ▼
  *                      deleted ──► Left
  * </pre>
  *
- * {@link dev.starling.doors.DoorMachine} speaks in datagrams, and in calls ({@link dev.starling.doors.DoorEvent.Call}) that whoever
- * runs it makes over TCP. It talks to the one router that it was given and believes nobody else. {@link dev.starling.doors.PortService} is a
- * router's side of PCP and NAT-PMP, for simulated homes. Left out: IPv6 (pinholes), PCP's
- * PEER, filters and third parties, announcements by multicast (docs/protocol/doors.md).
+ * <p>{@link dev.starling.doors.DoorMachine} is the client. It sends datagrams itself, and its driver makes HTTP
+ * requests over TCP for it ({@link dev.starling.doors.DoorEvent.Call}). It accepts responses only from the configured
+ * router. {@link dev.starling.doors.PortService} is the router's side of PCP and NAT-PMP, for simulated NATs.
+ *
+ * <p>IPv6 pinholes, PCP's PEER opcode, its FILTER and THIRD_PARTY options, and multicast announcements are not
+ * implemented (docs/protocol/doors.md).
  */
 @NullMarked
 package dev.starling.doors;

@@ -6,47 +6,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How a NAT chooses outer ports (RFC 4787, section 4.2.1): what others can guess of the next one. */
+/**
+ * The port assignment behaviour of a NAT (RFC 4787, section 4.2.1), which determines how predictable its next external
+ * port is.
+ */
 public sealed interface Allocation {
-    /** The inner port, where it is free. */
+    /** Port preservation: the NAT uses the internal port if it is free. */
     record Preserved() implements Allocation {}
 
     /**
-     * One after another.
+     * The NAT assigns ports in sequence.
      *
-     * @param step from one flow to the next; may be negative
+     * @param step the difference between the ports of consecutive flows; it may be negative
      */
     record Sequential(int step) implements Allocation {}
 
     /**
-     * Any in a range that belongs to one subscriber, as carriers have it (RFC 7422). The range is an estimate.
+     * The NAT assigns random ports from a per-subscriber block, as carrier-grade NATs do (RFC 7422). The range is an
+     * estimate.
      *
      * @param low the first port
      * @param high the last port
      */
     record Block(int low, int high) implements Allocation {}
 
-    /** Any. */
+    /** The NAT assigns random ports from the whole range. */
     record Random() implements Allocation {}
 
     /**
-     * One socket's port.
+     * The internal and external port of one socket.
      *
-     * @param order which of the sockets, as they first sent
-     * @param inner before the NAT
-     * @param outer behind it, towards one reflector
+     * @param order the socket's position in the order of first transmission
+     * @param inner the internal port
+     * @param outer the external port that one reflector has observed
      */
     record Sample(int order, int inner, int outer) {}
 
-    /** A range that looks narrower than this is a block. */
+    /** The range size below which the assignment counts as a block. */
     int BLOCK_MAX = 16_384;
 
     /**
-     * What the ports of several sockets towards the same reflector say.
+     * Classifies the ports that one reflector has observed for several sockets.
      *
-     * @param samples in order; sixteen tell a block from chance in 99 of 100 cases
-     * @param flows how many ports the NAT has chosen from one sample to the next
-     * @return empty for less than four samples
+     * @param samples the samples in order; sixteen distinguish a block from random assignment in 99 of 100 cases
+     * @param flows the number of ports that the NAT has assigned between two consecutive samples
+     * @return the behaviour, or empty for fewer than four samples
      */
     static Optional<Allocation> of(List<Sample> samples, int flows) {
         int count = samples.size();
@@ -63,7 +67,10 @@ public sealed interface Allocation {
         return Optional.of(step == 0 ? range(samples) : new Sequential(step));
     }
 
-    /** The step that most neighbours are apart; other flows of the household make some wider. Zero for none. */
+    /**
+     * Returns the step between most consecutive samples, or 0 if there is no such step. Other flows behind the same NAT
+     * widen some of the gaps.
+     */
     private static int step(List<Sample> samples, int flows) {
         int stepMax = 16;
         Map<Integer, Integer> votes = new LinkedHashMap<>();
@@ -84,7 +91,9 @@ public sealed interface Allocation {
         return 0;
     }
 
-    /** The ends of the range lie a little outside of the samples: at those of an aligned block, where one fits. */
+    /**
+     * Estimates the port range, which extends slightly beyond the samples. An aligned block is preferred if one fits.
+     */
     private static Allocation range(List<Sample> samples) {
         List<Integer> ports =
                 new ArrayList<>(samples.stream().map(Sample::outer).sorted().toList());

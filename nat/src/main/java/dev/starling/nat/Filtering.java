@@ -1,19 +1,19 @@
 package dev.starling.nat;
 
-/** Who may send in through a mapping of a NAT (RFC 4787, section 5). */
+/** The filtering behaviour of a NAT, which determines the senders that may use a mapping (RFC 4787, section 5). */
 public enum Filtering {
-    /** Anybody. */
+    /** Any sender may use the mapping. */
     ENDPOINT_INDEPENDENT,
-    /** Any port of an address that was sent to. */
+    /** Any port of an IP address that the internal endpoint has sent to may use the mapping. */
     ADDRESS_DEPENDENT,
-    /** Only an address and port that was sent to. */
+    /** Only an address and port that the internal endpoint has sent to may use the mapping. */
     ADDRESS_AND_PORT_DEPENDENT;
 
     /**
-     * The filtering that a test has shown.
+     * Returns the behaviour that a test has shown.
      *
-     * @param strangers whether a datagram came in from where nothing had been sent to
-     * @param otherPorts whether one came in from an address that had been sent to, but from another of its ports
+     * @param strangers whether a datagram arrived from an address that had not been sent to
+     * @param otherPorts whether a datagram arrived from a different port of an address that had been sent to
      */
     public static Filtering of(boolean strangers, boolean otherPorts) {
         if (strangers) {

@@ -1,32 +1,32 @@
 package dev.starling.nat;
 
-/** The kinds of NATs that are met, by the short names that the simulated world and the commands have for them. */
+/** The common NAT types, with the short names that the simulator and the command line use. */
 public enum Kind {
-    /** A public address that anybody reaches. */
+    /** A public address without filtering. */
     OPEN("open"),
-    /** Full cone: who knows the outer endpoint gets in. */
+    /** Full cone: any sender can reach the external endpoint. */
     FULL("full"),
     /** Address-restricted cone. */
     ARC("arc"),
-    /** Port-restricted cone: most home routers. */
+    /** Port-restricted cone, as in most home routers. */
     PRC("prc"),
-    /** The same, and inner hosts meet at its outer address. */
+    /** Port-restricted cone with hairpinning. */
     PRCH("prch"),
-    /** The same with ports of its own choice. */
+    /** Port-restricted cone without port preservation. */
     PRCR("prcr"),
-    /** A carrier's NAT that is no obstacle (RFC 6888). */
+    /** A carrier-grade NAT with endpoint-independent mapping (RFC 6888). */
     CGNEIM("cgneim"),
-    /** Symmetric, with any ports. */
+    /** Symmetric, with random ports. */
     SYM("sym"),
-    /** Symmetric, with the ports of a block. */
+    /** Symmetric, with random ports from a block. */
     SYMBLK("symblk"),
-    /** Symmetric, with one port after another. */
+    /** Symmetric, with sequential ports. */
     SYMSEQ("symseq"),
-    /** A mapping for each remote address. */
+    /** Address-dependent mapping. */
     ADM("adm"),
-    /** A firewall that translates nothing. */
+    /** A stateful firewall without address translation. */
     FW6("fw6"),
-    /** No UDP. */
+    /** UDP is blocked. */
     TCPONLY("tcponly");
 
     private final String word;
@@ -35,15 +35,15 @@ public enum Kind {
         this.word = word;
     }
 
-    /** The short name. */
+    /** Returns the short name. */
     public String word() {
         return word;
     }
 
     /**
-     * The kind that does all this.
+     * Returns the type that has the given behaviour.
      *
-     * @param translates whether others see another address than the own one
+     * @param translates whether the observed address differs from the local one
      */
     public static Kind of(NatBehavior nat, boolean translates, Allocation allocation, boolean hairpin) {
         if (!translates) {

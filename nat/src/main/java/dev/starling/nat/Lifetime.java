@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long a mapping lives on while nothing passes it; it has carried datagrams both ways before.
+ * The measured idle timeout of a NAT mapping that has carried datagrams in both directions.
  *
- * @param atLeast it was alive after so long
- * @param lessThan it was gone after so long; empty where nothing longer was tried
+ * @param atLeast the longest idle time that the mapping survived
+ * @param lessThan the idle time after which it had expired, or empty if no longer time was tested
  */
 public record Lifetime(Duration atLeast, Optional<Duration> lessThan) {}

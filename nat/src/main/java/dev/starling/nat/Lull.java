@@ -3,19 +3,23 @@ package dev.starling.nat;
 import dev.starling.core.Env;
 
 /**
- * Notices that a way may be gone: what came all the time has stopped, or an answer is owed. Mappings die, routers restart, machines come
- * into other networks, and nobody says so. It is a reason to ask, and none to give anything up.
+ * A silence detector, which suspects a path failure when a steady flow of packets stops or an expected response does
+ * not arrive. Paths fail without notice when mappings expire, routers restart or hosts change networks. A suspicion is
+ * a reason to probe the path, not to close it.
  *
- * <pre>heard, asked … → deadlineNs → begins: true → ask the other side → wasReal, if it was</pre>
+ * <pre>heard, asked … → deadlineNs → begins returns true → probe the peer → wasReal, if the path had failed</pre>
  */
 public final class Lull {
     private static final long MS = 1_000_000L;
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
-    /** What comes at least so often, so many times in a row, comes all the time. */
+    /**
+     * Traffic counts as steady after {@code FLOWING} consecutive intervals of this length with at least one packet
+     * each.
+     */
     private static final long SLOT_NS = 250 * MS;
 
     private static final int FLOWING = 6;
-    /** So long after the last sign of life it is one. */
+    /** The duration of silence after which a failure is suspected. */
     public static final long SILENCE_NS = 400 * MS;
 
     private final long shortestPauseNs;
@@ -29,8 +33,10 @@ public final class Lull {
     private long lookNs = Env.NEVER;
 
     /**
-     * @param shortestPauseNs after one, before the next; twice as long each time that it was none
-     * @param longestPauseNs how far that goes
+     * Creates a detector.
+     *
+     * @param shortestPauseNs the initial backoff between two suspicions, which doubles after each false alarm
+     * @param longestPauseNs the maximum backoff
      */
     public Lull(long shortestPauseNs, long longestPauseNs) {
         this.shortestPauseNs = shortestPauseNs;
@@ -38,7 +44,7 @@ public final class Lull {
         pauseNs = shortestPauseNs;
     }
 
-    /** Something has come. */
+    /** Records that a packet has arrived. */
     public void heard(long nowNs) {
         askedNs = Env.NEVER;
         if (nowNs - heardNs > SLOT_NS) {
@@ -54,12 +60,12 @@ public final class Lull {
         }
     }
 
-    /** When something came last. */
+    /** Returns the time at which the last packet arrived. */
     public long heardNs() {
         return heardNs;
     }
 
-    /** Something was said that the other side may answer. */
+    /** Records that a packet was sent to which the peer may respond. */
     public void asked(long nowNs) {
         if (askedNs == Env.NEVER) {
             askedNs = nowNs;
@@ -73,12 +79,12 @@ public final class Lull {
         }
     }
 
-    /** When to ask whether one {@link #begins}; {@code Env.NEVER} while nothing is expected. */
+    /** Returns the time at which to call {@link #begins}, or {@code Env.NEVER} while no traffic is expected. */
     public long deadlineNs() {
         return lookNs;
     }
 
-    /** Whether there is one; each is told of once. */
+    /** Returns whether a silence has begun. Each silence is reported once. */
     public boolean begins(long nowNs) {
         if (nowNs < lookNs) {
             return false;
@@ -99,7 +105,7 @@ public final class Lull {
         return true;
     }
 
-    /** The way was gone indeed. */
+    /** Confirms that the path had failed, which resets the backoff. */
     public void wasReal() {
         pauseNs = shortestPauseNs;
     }

@@ -1,15 +1,20 @@
 package dev.starling.nat;
 
-/** Which datagrams from one inner endpoint leave a NAT from the same outer endpoint (RFC 4787, section 4.1). */
+/**
+ * The mapping behaviour of a NAT, which determines the datagrams of one internal endpoint that share an external
+ * endpoint (RFC 4787, section 4.1).
+ */
 public enum Mapping {
-    /** All of them: what a reflector sees is where everybody can send to. */
+    /** All datagrams share one external endpoint, so other peers can use the endpoint that a reflector observes. */
     ENDPOINT_INDEPENDENT,
-    /** Those to one address. */
+    /** Datagrams to the same IP address share an external endpoint. */
     ADDRESS_DEPENDENT,
-    /** Those to one address and port. */
+    /** Datagrams to the same address and port share an external endpoint. */
     ADDRESS_AND_PORT_DEPENDENT;
 
-    /** Whether others see another endpoint than a reflector does: a "hard" or "symmetric" NAT. */
+    /**
+     * Returns whether peers observe a different endpoint than a reflector does, as with a "hard" or "symmetric" NAT.
+     */
     public boolean isHard() {
         return this != ENDPOINT_INDEPENDENT;
     }

@@ -1,4 +1,6 @@
 package dev.starling.nat;
 
-/** What the NATs in front of a peer do, taken together. A peer without one has the first value of each. */
+/**
+ * The combined behaviour of the NATs in front of a peer. A peer without a NAT is endpoint-independent in both respects.
+ */
 public record NatBehavior(Mapping mapping, Filtering filtering) {}

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a check has found out about the NATs in front of a socket. It is no gate: others may still get through where it says that they
- * will not.
+ * The result of NAT behaviour discovery for one socket. It is only advisory: a traversal may succeed even if the report
+ * predicts otherwise.
  *
- * @param asked how many reflectors were asked, counted by address
- * @param answered how many have answered; with none of them there is nothing more to tell
- * @param kind what all of it amounts to; {@link Kind#TCPONLY} where nobody has answered
- * @param mapping empty where nobody has answered
- * @param filtering empty where no reflector could test it
- * @param allocation empty where too few have answered
- * @param hairpin empty where the own outer endpoint is not known
- * @param addresses where others see us, the one that most see first
- * @param confidence how much it rests on
+ * @param asked the number of reflectors queried, counted by IP address
+ * @param answered the number that responded; if it is 0, the other components carry no information
+ * @param kind the NAT type; {@link Kind#TCPONLY} if no reflector responded
+ * @param mapping the mapping behaviour, or empty if no reflector responded
+ * @param filtering the filtering behaviour, or empty if no reflector could test it
+ * @param allocation the port assignment behaviour, or empty if there were too few responses
+ * @param hairpin whether the NAT supports hairpinning, or empty if our external endpoint is unknown
+ * @param addresses our observed addresses, the most frequently observed one first
+ * @param confidence the reliability of the report
  */
 public record NatReport(
         int asked,
@@ -28,13 +28,13 @@ public record NatReport(
         Optional<Boolean> hairpin,
         List<IpAddress> addresses,
         Confidence confidence) {
-    /** How much a report rests on. */
+    /** The reliability of a report. */
     public enum Confidence {
-        /** Something was guessed: reflectors contradict each other, or cannot test it. */
+        /** Part of the report is a guess, because the reflectors disagreed or could not run a test. */
         LOW,
-        /** All was tested, but one reflector that errs or lies would have decided. */
+        /** Everything was tested, but one faulty or malicious reflector could have decided the result. */
         MEDIUM,
-        /** At least three reflectors at different addresses, of which most agree. */
+        /** At least three reflectors at different addresses responded, and most of them agree. */
         HIGH
     }
 
@@ -42,7 +42,7 @@ public record NatReport(
         addresses = List.copyOf(addresses);
     }
 
-    /** Whether datagrams get out and their answers in. */
+    /** Returns whether UDP works, which means that at least one reflector responded. */
     public boolean udp() {
         return answered > 0;
     }

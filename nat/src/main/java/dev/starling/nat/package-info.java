@@ -1,7 +1,7 @@
 /**
- * What NATs do to datagrams, in the words of RFC 4787: how they map ({@link dev.starling.nat.Mapping}), whom they let in ({@link
- * dev.starling.nat.Filtering}), how they choose ports ({@link dev.starling.nat.Allocation}), and the {@link dev.starling.nat.Kind} that
- * all of it amounts to. How to get through them is the business of {@code dev.starling.nat.traversal}.
+ * NAT behaviour in the terms of RFC 4787: {@link dev.starling.nat.Mapping}, {@link dev.starling.nat.Filtering} and port
+ * assignment ({@link dev.starling.nat.Allocation}). {@link dev.starling.nat.Kind} summarizes them as a NAT type. The
+ * traversal strategies are in {@code dev.starling.nat.traversal}.
  */
 @NullMarked
 package dev.starling.nat;

@@ -1,24 +1,26 @@
 package dev.starling.path;
 
 /**
- * What may go to where the other side says that it is, before anything has come from there: three times as much as the other side itself has
- * sent (RFC 9000, section 8.1). Datagrams are counted with the headers of IP and UDP, what has come over the relay without any. So whoever
- * names somebody else's address, be it together with the relay, spends a third of what arrives there.
+ * The anti-amplification limit for the address that the remote peer claims. Until it is validated, we send at most
+ * three times as many bytes as that peer has sent (RFC 9000, section 8.1).
+ *
+ * <p>Our datagrams are counted with their IP and UDP headers, and the relayed messages without any. An attacker who
+ * names a victim's address, even in collusion with the relay, must therefore send a third of what the victim receives.
  */
 final class Allowance {
     private static final int TIMES = 3;
     private static final int HEADERS_BYTES = 28;
-    /** What a shot costs whoever receives it. */
+    /** The size of a probe as its recipient sees it. */
     static final int SHOT_BYTES = PathCheck.BYTES + HEADERS_BYTES;
 
     private long left;
 
-    /** The other side has said something over the relay. */
+    /** Adds credit for bytes that the remote peer has sent over the relay. */
     void paid(int bytes) {
         left += (long) TIMES * bytes;
     }
 
-    /** Takes what a datagram costs; false where it may not be sent yet. */
+    /** Takes the credit for one probe. Returns false if there is not enough yet. */
     boolean take() {
         if (left < SHOT_BYTES) {
             return false;
@@ -27,7 +29,7 @@ final class Allowance {
         return true;
     }
 
-    /** How much has to be sent for so many datagrams. */
+    /** Returns the number of bytes that a peer must send to be allowed this many probes. */
     static int price(int shots) {
         return Math.ceilDiv(shots * SHOT_BYTES, TIMES);
     }

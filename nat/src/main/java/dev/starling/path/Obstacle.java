@@ -5,24 +5,24 @@ import dev.starling.nat.Allocation;
 import dev.starling.nat.traversal.Approach;
 import dev.starling.nat.traversal.Facing;
 
-/** Why no way was found, and what helps, in words for people. */
+/** Builds the human-readable explanation of a failed traversal, with advice on how to fix it. */
 final class Obstacle {
-    private static final String ADVICE = "; a port that either router forwards helps (--map-ports, or --announce)";
+    private static final String ADVICE = "; forward a port on either router (--map-ports, or --announce)";
 
-    static final String NO_UDP_HERE = "no UDP passes between this side and the relay" + ADVICE;
-    static final String NO_UDP_THERE = "no UDP passes between the other side and the relay" + ADVICE;
+    static final String NO_UDP_HERE = "UDP is blocked between this side and the relay" + ADVICE;
+    static final String NO_UDP_THERE = "UDP is blocked between the other side and the relay" + ADVICE;
 
     private Obstacle() {}
 
-    /** Both have UDP, and did not find each other. */
+    /** Explains a failure in which both sides have UDP but found no path. */
     static String between(Outlook.View own, PathMessage.Facts theirs) {
         String sides = "this side is " + side(own.seen(), own.facing()).text() + ", the other "
                 + side(theirs.seen(), theirs.facing()).text();
         if (own.seen().ip().equals(theirs.seen().ip())) {
-            return sides + ": it does not pass on what comes from inside; in one local network --mdns helps";
+            return sides + ": the shared NAT does not support hairpinning; within one local network, use --mdns";
         }
         boolean hopeless = Approach.of(own.facing(), theirs.facing()) == Approach.RELAY;
-        return sides + (hopeless ? ": no port can be foreseen" : ": no datagram has got through so far") + ADVICE;
+        return sides + (hopeless ? ": neither port can be predicted" : ": no datagram has got through so far") + ADVICE;
     }
 
     static Side side(Endpoint seen, Facing facing) {

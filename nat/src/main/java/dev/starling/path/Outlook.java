@@ -21,25 +21,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What reflectors see of the first socket, and where each sees another port of {@link #SAMPLES} further ones, which show how ports are chosen.
- * Whom the NAT lets in is not asked: it costs half a second, and whoever is asked without need answers at once.
+ * Measures the local NAT with STUN. It first queries the reflectors from one socket. If they observe different ports,
+ * it samples {@link #SAMPLES} more sockets to classify the port assignment.
+ *
+ * <p>Filtering is not tested. That would take half a second, whereas an unnecessary probe is simply answered at once.
  */
 final class Outlook {
-    /** The sockets 1 to this number are for samples, and of use afterwards. */
+    /** The number of sample sockets. They are numbered from 1, and are reused for probing afterwards. */
     static final int SAMPLES = 16;
 
     private static final long MS = 1_000_000L;
     private static final StunPatience PATIENCE = new StunPatience(200 * MS, 1, 3, 200 * MS);
-    /** From the second answer on, how long others may take. */
+    /** The time to wait for further responses after the second one. */
     private static final long SETTLE_NS = 50 * MS;
 
-    /** @param order of the socket among the samples; 0 for the first socket */
+    /**
+     * Identifies a STUN request.
+     *
+     * @param order the socket's position among the samples; 0 for the first socket
+     */
     private record Asked(int order, Endpoint reflector) {}
 
     /**
-     * How others see us.
+     * The result of the measurement.
      *
-     * @param doubtful whether a NAT that maps by address would look the same: reflectors at one address cannot tell
+     * @param doubtful whether the mapping could also be address-dependent, which reflectors at a single address cannot
+     *     reveal
      */
     record View(Endpoint seen, Facing facing, boolean doubtful) {}
 
@@ -62,7 +69,7 @@ final class Outlook {
         return Math.min(endNs, questions.nextNs());
     }
 
-    /** A socket is open: the first one, or one for a sample. */
+    /** Handles an opened socket, which is either the first one or a sample socket. */
     void opened(int socket, Endpoint local, Env<? super DatagramOutput<PathEvent>> env) {
         if (socket == 0) {
             inner.put(0, local.port());
@@ -97,7 +104,7 @@ final class Outlook {
         }
     }
 
-    /** Asks again, and goes on to the samples where they are needed; true once all is known that will be. */
+    /** Retransmits requests and starts the sampling if it is needed. Returns true once the measurement is complete. */
     boolean isDone(Env<? super DatagramOutput<PathEvent>> env) {
         questions.again(env);
         if (env.nowNs() < endNs && questions.nextNs() != Env.NEVER) {
@@ -121,7 +128,7 @@ final class Outlook {
                 : Observations.mapping(observations);
     }
 
-    /** Empty where nobody has answered. */
+    /** Returns the result, or empty if no reflector has responded. */
     Optional<View> view() {
         if (observations.isEmpty()) {
             return Optional.empty();

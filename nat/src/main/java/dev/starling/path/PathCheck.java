@@ -4,20 +4,22 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A datagram by which one side finds the other: 22 bytes, and its answer has as many.
+ * A connectivity check: the probe or response by which the two sides find a path. Both have 22 bytes.
  *
  * <pre>
- *   4 | 1 asks, 2 answers | the receiver's tag, 8 bytes | the sender's tag, 8 | the sender's socket, 2 | the receiver's socket, 2
+ *   4 | 1 request, 2 response | receiver's tag, 8 bytes | sender's tag, 8 | sender's socket, 2 | receiver's socket, 2
  * </pre>
  *
- * @param asks whether it wants an answer
- * @param tag where it asks, the number that the receiver has told over the relay; else the question's {@code answerTag}
- * @param answerTag what the answer has to bring back. Only datagrams to this one address have it, so that nobody answers from where he is not
- * @param from which of the sender's sockets it has left
- * @param to the receiver's socket that is answered; 0 where it asks
+ * @param asks whether this is a request
+ * @param tag in a request, the tag that the receiver announced over the relay; in a response, the request's
+ *     {@code answerTag}
+ * @param answerTag the value that the response must echo. It is sent only to this one address, so a response proves
+ *     ownership of that address
+ * @param from the number of the sender's socket
+ * @param to in a response, the number of the socket that sent the request; 0 in a request
  */
 record PathCheck(boolean asks, long tag, long answerTag, int from, int to) {
-    /** RFC 7983 gives this first byte to no protocol. */
+    /** The first byte, which RFC 7983 assigns to no other protocol. */
     private static final int NO_PROTOCOL = 4;
 
     static final int BYTES = 22;
@@ -33,7 +35,7 @@ record PathCheck(boolean asks, long tag, long answerTag, int from, int to) {
                 .array();
     }
 
-    /** Null for anything else. */
+    /** Decodes a check, or returns null for any other datagram. */
     static @Nullable PathCheck of(byte[] data) {
         if (data.length != BYTES || data[0] != NO_PROTOCOL || (data[1] != 1 && data[1] != 2)) {
             return null;

@@ -3,14 +3,17 @@ package dev.starling.path;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 
-/** What the user of a {@link PathMachine} tells it. */
+/** A command for a {@link PathMachine}. */
 public sealed interface PathCommand {
-    /** A message that the other side has said over the relay. */
+    /** A message that the remote peer has sent over the relay. */
     record Heard(Bytes message) implements PathCommand {}
 
-    /** A third party has the other side connected from this address, so that it is nobody else who would get our shots. */
+    /**
+     * A third party confirms that the remote peer is connected from this address, so probes to it do not hit an
+     * uninvolved host.
+     */
     record Vouched(IpAddress address) implements PathCommand {}
 
-    /** The relay no longer joins the two. */
+    /** The relayed connection has ended. */
     record Alone() implements PathCommand {}
 }

@@ -4,29 +4,29 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 
-/** What a {@link PathMachine} tells its user; the last one is {@link Found} or {@link Failed}. */
+/** An event from a {@link PathMachine}. The last event is {@link Found} or {@link Failed}. */
 public sealed interface PathEvent {
-    /** To be said to the other side over the relay. */
+    /** A message to send to the remote peer over the relay. */
     record Say(Bytes message) implements PathEvent {}
 
-    /** Many datagrams are about to go there. */
+    /** The machine is about to send many probes to this address. */
     record Sprays(IpAddress to) implements PathEvent {}
 
     /**
-     * There is a way. Once the machine's sockets are closed its port is free for whoever goes on there.
+     * A path was found. Its local port is free for reuse once the machine's sockets are closed.
      *
-     * @param port the own end
-     * @param remote the other end, as it is seen from here
-     * @param sprayed whether it took many datagrams
-     * @param goOn what the side that chooses says as soon as somebody listens at the port; empty for the other, which has heard it and
-     *     connects now
+     * @param port the local port
+     * @param remote the remote endpoint as observed from here
+     * @param sprayed whether a spray was needed
+     * @param goOn on the selecting side, the message to send over the relay once a listener is bound to the port; empty
+     *     on the other side, which has received that message and can connect now
      */
     record Found(int port, Endpoint remote, boolean sprayed, Bytes goOn) implements PathEvent {}
 
     /**
-     * There is none, at least now.
+     * No path was found in this attempt.
      *
-     * @param code for counters
+     * @param code the cause, for counters
      */
     record Failed(String code) implements PathEvent {}
 }

@@ -20,17 +20,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of one attempt to find a way for datagrams to a peer that is connected over a relay. It begins when its first socket is open,
- * and is over with {@link PathEvent.Found} or {@link PathEvent.Failed}.
+ * One side of one UDP hole punching attempt with a peer that is connected through a relay. It begins when its first
+ * socket is open, and ends with {@link PathEvent.Found} or {@link PathEvent.Failed}.
  *
- * <p>What a stranger says leads to few small datagrams to one public endpoint; shots at many ports leave only for an address at which a third
- * party has the peer ({@link PathCommand.Vouched}), and as fast as the peer pays for them ({@link Allowance}).
+ * <p>The remote peer's own claims cause only a few small datagrams to one public endpoint. Probes to many ports are
+ * sent only to an address that a third party has confirmed ({@link PathCommand.Vouched}), and only within the
+ * amplification limit ({@link Allowance}).
  */
 public final class PathMachine implements Machine<DatagramInput<PathCommand>, DatagramOutput<PathEvent>> {
-    /** The largest datagram that it takes. */
+    /** The maximum size of a received datagram. */
     public static final int DATAGRAM_BYTES_MAX = 512;
 
-    /** Behind it at once: a timer that was late does not become a volley. */
+    /** The maximum number of probes per input, so that a late timer does not cause a burst. */
     private static final int SHOTS_AT_ONCE = 8;
 
     private static final int SOCKETS_MAX = 600;
@@ -47,20 +48,20 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private final boolean chooses;
     private final Outlook outlook;
     private final Map<Integer, Integer> ports = new HashMap<>();
-    /** A socket of ours and one of theirs, between which something has passed. */
+    /** A pair of a local and a remote socket between which a datagram has passed. */
     private record Ends(int own, int theirs) {}
 
-    /** Where the other side has asked from. */
+    /** The source endpoint of the remote peer's checks, for each socket pair. */
     private final Map<Ends, Endpoint> partners = new HashMap<>();
 
     private final Set<Endpoint> asked = new HashSet<>();
-    /** What an answer from there has to bring along. */
+    /** The tag that a response from each address must echo. */
     private final Map<IpAddress, Long> proofs = new HashMap<>();
 
     private final Set<IpAddress> answered = new HashSet<>();
     private final Allowance allowance = new Allowance();
     private final Payment payment;
-    /** Shots whose sockets are being opened. */
+    /** The target ports of the probes whose sockets are still being opened. */
     private final Map<Integer, Integer> loaded = new HashMap<>();
 
     private Stage stage = Stage.LOOKING;
@@ -72,7 +73,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private long endNs = Env.NEVER;
     private long askNs = Env.NEVER;
     private long shotNs = Env.NEVER;
-    /** When what is doubtful is taken for the worse. */
+    /** The time at which an ambiguous mapping is assumed to be address-dependent. */
     private long doubtNs = Env.NEVER;
 
     private int asks;
@@ -83,10 +84,10 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private @Nullable String obstacle;
 
     /**
-     * A side that begins now.
+     * Creates one side of an attempt.
      *
-     * @param chooses whether this side decides which way is taken; exactly one of the two does
-     * @param reflectors STUN servers, two at different ports at least, better at different addresses
+     * @param chooses whether this side selects the path; exactly one of the two sides does
+     * @param reflectors the STUN servers: at least two on different ports, preferably at different addresses
      */
     public PathMachine(boolean chooses, List<Endpoint> reflectors, PathConfig config) {
         this.chooses = chooses;
@@ -95,22 +96,25 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         payment = new Payment(config);
     }
 
-    /** How many datagrams have gone to the other side, answers included. */
+    /** Returns the number of datagrams sent to the remote peer, including responses. */
     public int sent() {
         return sent;
     }
 
-    /** After {@link PathEvent.Failed}: what is in the way and what helps, for people; empty where the network was not the reason. */
+    /**
+     * Returns a human-readable diagnosis with advice after {@link PathEvent.Failed}, or empty if the network was not
+     * the cause.
+     */
     public Optional<String> obstacle() {
         return Optional.ofNullable(obstacle);
     }
 
-    /** This side, once the reflectors have answered. */
+    /** Returns the description of this side, once the reflectors have responded. */
     public Optional<Side> ownSide() {
         return Optional.ofNullable(own).map(view -> Obstacle.side(view.seen(), view.facing()));
     }
 
-    /** The other side, once it has told. */
+    /** Returns the description of the remote side, once it has sent its measurements. */
     public Optional<Side> otherSide() {
         return Optional.ofNullable(theirs).map(facts -> Obstacle.side(facts.seen(), facts.facing()));
     }
@@ -178,7 +182,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    // ---- what the other side says
+    // ---- messages over the relay
 
     private void heard(PathMessage message, Env<? super DatagramOutput<PathEvent>> env) {
         switch (message) {
@@ -204,13 +208,16 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    /** A stranger's word leads to no private place and to no service of a machine. */
+    /**
+     * Returns whether an endpoint from the untrusted peer may be probed. Private addresses and well-known ports are
+     * excluded.
+     */
     private static boolean isPublic(Endpoint at) {
         IpAddress ip = at.ip().leadsTo();
         return at.port() >= 1024 && !ip.isAny() && !ip.isLoopback() && !ip.isPrivate() && !ip.isMulticastOrReserved();
     }
 
-    // ---- its course
+    // ---- progress
 
     private void advance(Env<? super DatagramOutput<PathEvent>> env) {
         if (stage == Stage.LOOKING && ports.containsKey(0) && outlook.isDone(env)) {
@@ -248,19 +255,22 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    /** Without a third party the other side shoots no more than we do. */
+    /**
+     * Returns when padding is next due. Without a third party's confirmation neither side sprays, so no padding is
+     * needed.
+     */
     private long payNs() {
         return vouched.isPresent() && !proven ? payment.nextNs() : Env.NEVER;
     }
 
-    /** Both sides come to the same, since both know the same. */
+    /** Chooses the strategy. Both sides reach matching results, because they have the same information. */
     private Approach choose(
             Facing ours, Facing others, PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
         Approach approach = Approach.of(ours, others);
         spray = Spray.of(approach, ours, others, facts.seen().port());
         shotNs = env.nowNs();
         payment.begin(Spray.of(Approach.of(others, ours), others, ours, 0).shots(), env.nowNs());
-        // Without a spray there are plain questions all the same: what is known of a NAT may be wrong.
+        // Plain checks are sent even if no spray can succeed, because the NAT classification may be wrong.
         endNs = env.nowNs() + (approach == Approach.RELAY ? config.asks() * config.askNs() : config.tryNs());
         return approach;
     }
@@ -296,7 +306,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    /** Something that shots wait for has come. */
+    /** Resumes the spray after credit or an address confirmation has arrived. */
     private void shootOn(Env<? super DatagramOutput<PathEvent>> env) {
         shotNs = Math.min(shotNs, env.nowNs());
     }
@@ -310,7 +320,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         long gapNs = all.sockets() == 2 ? config.blockShotNs() : config.shotNs();
         for (int i = 0; i < SHOTS_AT_ONCE && shotNs <= env.nowNs(); i++) {
             if (all.isOver()) {
-                // Answers come soon, or not at all; another attempt has other ports.
+                // Responses arrive soon or never. Another attempt will use different ports.
                 endNs = all.shots() == 0 ? endNs : Math.min(endNs, env.nowNs() + config.settleNs());
                 shotNs = Env.NEVER;
                 return;
@@ -322,7 +332,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
             shotNs += gapNs;
             Spray.Shot shot = all.next(env.random());
             if (!isPublic(new Endpoint(facts.seen().ip(), shot.port()))) {
-                // The range of ports is the other side's word, too.
+                // The port range also comes from the untrusted peer.
                 continue;
             }
             if (!sprayed) {
@@ -352,7 +362,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         env.out(new DatagramOutput.Send<>(socket, to, check.encoded()));
     }
 
-    // ---- what finds its way
+    // ---- received checks
 
     private void checked(
             int socket, Endpoint from, @Nullable PathCheck check, Env<? super DatagramOutput<PathEvent>> env) {
@@ -364,7 +374,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
             if (partners.size() < SOCKETS_MAX) {
                 partners.put(new Ends(socket, check.from()), from);
             }
-            // Two datagrams for one: whoever has sent it in another's name gains less than he is allowed.
+            // One request triggers two datagrams, which stays below the amplification limit if its source is spoofed.
             if (asked.size() < SOCKETS_MAX && asked.add(from)) {
                 ask(socket, from, check.answerTag(), env);
             }
@@ -379,7 +389,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
             doubtNs = Env.NEVER;
             endNs = env.nowNs() + config.messageNs();
             if (chooses) {
-                // The other side needs an answer as well, and from now on nobody is here to give it.
+                // The remote peer also needs a response, and this machine will not be running to send one later.
                 send(socket, from, new PathCheck(false, check.answerTag(), 0, socket, check.from()), env);
                 end(
                         new PathEvent.Found(port, from, sprayed, new PathMessage.GoOn(check.from(), socket).encoded()),
@@ -388,7 +398,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    /** Takes what the other side has chosen, as soon as its address has answered us as well. */
+    /** Adopts the path that the remote peer has selected, once its address has responded to us too. */
     private void goOn(PathMessage.GoOn choice, Env<? super DatagramOutput<PathEvent>> env) {
         Endpoint partner = partners.get(new Ends(choice.socket(), choice.theirs()));
         Integer port = ports.get(choice.socket());
@@ -397,7 +407,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         }
     }
 
-    // ---- the end
+    // ---- completion
 
     private void fail(String code, Env<? super DatagramOutput<PathEvent>> env) {
         if (own != null && theirs != null && !proven) {

@@ -13,48 +13,51 @@ import dev.starling.nat.traversal.Facing;
 import java.util.Optional;
 
 /**
- * What the two sides say over the relay.
+ * A message that the two sides of a traversal attempt exchange over the relay.
  *
  * <pre>
- *   {1 kind (1 facts, 2 go on, 3 none, 4 paid), 2 tag fixed64, 3 address bytes, 4 port, 5 mapping, 6 allocation, 7 low, 8 high,
- *    9 step + 16, 10 last port, 11 socket, 12 doubtful, 13 sender's socket, 14 padding}
+ *   {1 kind (1 NAT info, 2 selection, 3 no UDP, 4 padding), 2 tag fixed64, 3 address bytes, 4 port, 5 mapping,
+ *    6 allocation, 7 low, 8 high, 9 step + 16, 10 last port, 11 socket, 12 ambiguous, 13 sender's socket, 14 padding}
  * </pre>
  *
- * <p>What is said pays for what may come: see {@link Allowance}.
+ * <p>The size of each message raises the receiver's amplification limit; see {@link Allowance}.
  */
 sealed interface PathMessage {
-    /** The longest, in bytes. */
+    /** The maximum size of a message, in bytes. */
     int BYTES_MAX = 2_304;
 
-    /** With the facts: enough until what is paid for them comes, by way of a relay that takes 100 ms. */
+    /**
+     * The padding in the first message. It covers the probes until further padding arrives through a relay with 100 ms
+     * of delay.
+     */
     int PREPAID_BYTES = 2_000;
 
     /**
-     * Where the sender is seen, and what its NATs do.
+     * The sender's observed endpoint and NAT profile.
      *
-     * @param tag by which it knows our datagrams
-     * @param doubtful whether its NAT may map by address after all
+     * @param tag the value by which the sender recognizes our checks
+     * @param doubtful whether the sender's mapping could also be address-dependent
      */
     record Facts(long tag, Endpoint seen, Facing facing, boolean doubtful) implements PathMessage {}
 
     /**
-     * The sender listens now at its end of a way: several may have been found.
+     * Selects one of the paths found. The sender is now listening at its end.
      *
-     * @param socket of the receiver
-     * @param theirs of the sender
+     * @param socket the receiver's socket
+     * @param theirs the sender's socket
      */
     record GoOn(int socket, int theirs) implements PathMessage {}
 
-    /** The sender has no UDP. */
+    /** The sender cannot use UDP. */
     record None() implements PathMessage {}
 
-    /** So many bytes for what the receiver sends to where the sender is. */
+    /** Padding that raises the receiver's amplification limit for the sender's address. */
     record Paid(int bytes) implements PathMessage {}
 
-    /** Steps of sequential ports are −16 … 16. */
+    /** The maximum absolute step of sequential port assignment. */
     int STEP_MAX = 16;
 
-    /** How it stands on the wire, without its length. */
+    /** Encodes the message, without a length prefix. */
     default Bytes encoded() {
         return switch (this) {
             case Facts facts -> encoded(facts);
@@ -92,7 +95,11 @@ sealed interface PathMessage {
                 .toBytes();
     }
 
-    /** @throws IllegalArgumentException when it is none, or a number makes no sense */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the message is malformed or a number is out of range
+     */
     static PathMessage of(Bytes encoded) {
         long[] numbers = new long[14];
         long tag = 0;
@@ -123,20 +130,21 @@ sealed interface PathMessage {
             case 2 -> new GoOn((int) Math.min(numbers[11], 0xffff), (int) Math.min(numbers[13], 0xffff));
             case 3 -> new None();
             case 4 -> new Paid(padding);
-            default -> throw new IllegalArgumentException("no message of a path is of kind " + numbers[1]);
+            default -> throw new IllegalArgumentException("unknown path message kind " + numbers[1]);
         };
     }
 
     private static long small(long number) {
         if (number < 0 || number > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("no number of a path is as large as " + Long.toUnsignedString(number));
+            throw new IllegalArgumentException(
+                    "a number in the path message is too large: " + Long.toUnsignedString(number));
         }
         return number;
     }
 
     private static int port(long number) {
         if (number < 1 || number > 65_535) {
-            throw new IllegalArgumentException("a port lies in 1…65535, not " + number);
+            throw new IllegalArgumentException("the port must be 1 to 65535, not " + number);
         }
         return (int) number;
     }
@@ -157,14 +165,14 @@ sealed interface PathMessage {
     private static int step(long number) {
         int step = (int) Math.min(number, 2 * STEP_MAX + 1) - STEP_MAX;
         if (step == 0 || step > STEP_MAX) {
-            throw new IllegalArgumentException("ports come one after another, not in steps of " + step);
+            throw new IllegalArgumentException("invalid step for sequential ports: " + step);
         }
         return step;
     }
 
     private static Allocation block(int low, int high) {
         if (high < low) {
-            throw new IllegalArgumentException("no port lies between " + low + " and " + high);
+            throw new IllegalArgumentException("invalid port block from " + low + " to " + high);
         }
         return new Allocation.Block(low, high);
     }

@@ -9,28 +9,31 @@ import dev.starling.encoding.LengthPrefixed;
 import java.nio.ByteBuffer;
 
 /**
- * A stream of few short messages, each with its length before it. What comes goes up whole; what is written has to be {@link #framed}. Ready
- * at once.
+ * A signalling stream that carries a few short length-prefixed messages. Each received message is passed up whole, and
+ * written messages must be {@link #framed}. The stream is ready immediately.
  */
 public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>> {
-    /** Two hosts look for a way. */
+    /** The protocol by which two hosts coordinate a traversal attempt. */
     public static final String PROTOCOL = "/starling/path/1.0.0";
 
-    /** A relay tells of its reflectors, and where it has the peer that one is connected with by way of it. */
+    /**
+     * The protocol by which a relay reports its STUN ports and the observed address of a peer at the other end of a
+     * circuit.
+     */
     public static final String WITNESS = "/starling/witness/1.0.0";
 
     private static final long TIMEOUT_NS = 20_000_000_000L;
-    /** Most of them pay for many datagrams between small blocks. */
+    /** The maximum number of received messages. Most are padding for a spray between two small port blocks. */
     private static final int MESSAGES_MAX = 80;
 
     private final LengthPrefixed messages = new LengthPrefixed(PathMessage.BYTES_MAX);
     private int heard;
     private long deadlineNs = Env.NEVER;
 
-    /** One of either side. */
+    /** Creates the machine for either side of a stream. */
     public PathTalk() {}
 
-    /** A message as it stands on the wire. */
+    /** Adds the length prefix to a message. */
     public static ByteBuffer framed(Bytes message) {
         return LengthPrefixed.framed(message);
     }
@@ -53,7 +56,7 @@ public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>>
             case LayerInput.EndBelow() -> deadlineNs = Env.NEVER;
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("path-timeout", "nothing has come of it", env);
+                    fail("path-timeout", "the path signalling stream timed out", env);
                 }
             }
         }
@@ -63,7 +66,7 @@ public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>>
         try {
             for (Bytes next = messages.read(data); next != null; next = messages.read(data)) {
                 if (++heard > MESSAGES_MAX) {
-                    fail("path-talkative", "more than " + MESSAGES_MAX + " messages", env);
+                    fail("path-talkative", "the remote peer sent more than " + MESSAGES_MAX + " messages", env);
                     break;
                 }
                 env.out(new LayerOutput.Up<>(ByteBuffer.wrap(next.toArray())));

@@ -2,7 +2,10 @@ package dev.starling.path;
 
 import dev.starling.core.Env;
 
-/** What this side pays for the datagrams by which the other one looks for it, a little ahead of them. */
+/**
+ * Schedules the padding that this side sends over the relay, so that the remote peer's amplification limit stays
+ * slightly ahead of its probes.
+ */
 final class Payment {
     private final PathConfig config;
     private int owed;
@@ -12,18 +15,18 @@ final class Payment {
         this.config = config;
     }
 
-    /** When the next piece is due. */
+    /** Returns the time at which the next padding message is due. */
     long nextNs() {
         return nextNs;
     }
 
-    /** The other side is about to send so many. */
+    /** Starts the padding for the given number of probes that the remote peer is about to send. */
     void begin(int shots, long nowNs) {
         owed = shots == 0 ? 0 : Allowance.price(shots + config.asks());
         nextNs = owed > 0 ? nowNs : Env.NEVER;
     }
 
-    /** The next piece. */
+    /** Returns the next padding message. */
     PathMessage take(long nowNs) {
         int bytes = Math.min(owed, config.payBytes());
         owed -= bytes;

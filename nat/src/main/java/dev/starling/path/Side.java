@@ -3,12 +3,12 @@ package dev.starling.path;
 import dev.starling.core.IpAddress;
 
 /**
- * Where a host is and what stands before it, as a search for a way has found it.
+ * A host's observed address and NAT type, as determined by a traversal attempt.
  *
- * @param nat for people, such as "a symmetric NAT with random ports"
+ * @param nat a human-readable description, such as "a symmetric NAT with random ports"
  */
 public record Side(IpAddress at, String nat) {
-    /** For people. */
+    /** Returns a human-readable description. */
     public String text() {
         return "at " + at + " behind " + nat;
     }

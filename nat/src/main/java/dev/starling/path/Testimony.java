@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a relay answers to {@link PathTalk#WITNESS}: {@code {1 repeated port, 2 address, 3 repeated way}}. The question is {@code {1 peer}}, or empty.
+ * A relay's response in the {@link PathTalk#WITNESS} protocol: {@code {1 repeated port, 2 address, 3 repeated
+ * multiaddr}}. The request is {@code {1 peer}}, or empty.
  *
- * @param ports at which it answers STUN over UDP, at the address by which it was reached
- * @param ways by what it has that peer, and from where: multiaddresses that may lead to the peer as well
- * @param at from where it has the peer that was asked about; empty where it carries no connection with it for whoever asks
+ * @param ports the UDP ports on which the relay serves STUN, at the address by which it was reached
+ * @param ways the remote multiaddrs of the relay's connections with that peer, at which the peer may also be reachable
+ * @param at the observed address of the requested peer, or empty if the relay carries no circuit between it and the
+ *     requester
  */
 public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multiaddr> ways) {
     private static final int PORTS_MAX = 4;
@@ -27,7 +29,7 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
         ways = List.copyOf(ways);
     }
 
-    /** The question about a peer, or about reflectors alone. */
+    /** Encodes a request about a peer, or only about the STUN ports. */
     public static Bytes question(Optional<PeerId> about) {
         ProtoWriter out = new ProtoWriter();
         about.ifPresent(peer -> out.bytes(1, peer.bytes()));
@@ -35,9 +37,9 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
     }
 
     /**
-     * Whom a question is about.
+     * Returns the peer that a request names, if any.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the request is malformed
      */
     public static Optional<PeerId> about(Bytes question) {
         Optional<PeerId> about = Optional.empty();
@@ -52,7 +54,7 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
         return about;
     }
 
-    /** How it stands on the wire, without its length. */
+    /** Encodes the response, without a length prefix. */
     public Bytes encoded() {
         ProtoWriter out = new ProtoWriter();
         ports.forEach(port -> out.number(1, port));
@@ -61,7 +63,11 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
         return out.toBytes();
     }
 
-    /** @throws IllegalArgumentException when it is none */
+    /**
+     * Decodes a response.
+     *
+     * @throws IllegalArgumentException if the response is malformed
+     */
     public static Testimony of(Bytes encoded) {
         List<Integer> ports = new ArrayList<>();
         Optional<IpAddress> at = Optional.empty();

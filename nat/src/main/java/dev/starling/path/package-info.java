@@ -1,17 +1,17 @@
 /**
- * Two hosts at home find a way for datagrams between them, through NATs that plain hole punching does not pass (docs/protocol/path.md).
- * They are connected by way of a relay and talk over it.
+ * UDP hole punching between two hosts whose NATs defeat plain hole punching (docs/protocol/path.md). The hosts
+ * coordinate over their relayed connection.
  *
  * <pre>
- *   LOOKING ──► what do reflectors see of one socket, and, where each sees another port, of sixteen?
- *      │        both tell each other
- *   TRYING  ──► both ask each other's endpoint, and send the shots of {@link dev.starling.nat.traversal.Spray}
- *      │        whoever is asked answers; an answer proves the way
- *   FOUND   ──► one side chooses, and says so over the relay; both hand the two ports on, to QUIC
+ *   LOOKING ──► each side queries STUN reflectors from one socket, and from sixteen more if the mapping is hard
+ *      │        the sides exchange the results
+ *   TRYING  ──► both probe the other's endpoint, and send the probes of a {@link dev.starling.nat.traversal.Spray}
+ *      │        each probe gets a response, which validates the path
+ *   FOUND   ──► one side selects the path and announces it over the relay; both hand the two ports to QUIC
  * </pre>
  *
- * {@link dev.starling.path.PathMachine} is one side of one attempt. How NATs are passed is decided by {@code dev.starling.nat.traversal}, as it
- * is for the Stream Relay Protocol.
+ * <p>{@link dev.starling.path.PathMachine} is one side of one attempt. The traversal strategy comes from
+ * {@code dev.starling.nat.traversal}, which the Stream Relay Protocol uses too.
  */
 @NullMarked
 package dev.starling.path;

@@ -20,12 +20,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What the answers of a check say together. Each reflector has one vote, however many sockets it has; what came in although nothing
- * had been sent there counts whoever asked for it, since nobody can pretend that.
+ * Classifies a NAT from the responses of a check. Each reflector has one vote, regardless of its number of sockets. A
+ * datagram that passed the filter counts even if only one reflector sent it, because that cannot be faked.
  *
- * @param reflectors all that were asked
- * @param inner the ports of the sampled sockets, by order
- * @param local where the first socket is bound
+ * @param reflectors all reflectors that were queried
+ * @param inner the local ports of the sample sockets, by order
+ * @param local the local endpoint of the first socket
  * @param own this machine's addresses
  */
 record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoint local, List<IpAddress> own) {
@@ -50,7 +50,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         Optional<Allocation> allocation = allocation(voters, mapping);
         List<IpAddress> addresses = addresses(voters);
         boolean translates = !isOwn(addresses.getFirst());
-        // A firewall that lets other ports in but no other addresses has not been met.
+        // A firewall that admits other ports but not other addresses has not been seen in practice.
         Filtering likely =
                 !translates && !triedStrangers(voters) && filtering.equals(Optional.of(Filtering.ADDRESS_DEPENDENT))
                         ? Filtering.ENDPOINT_INDEPENDENT
@@ -76,7 +76,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         return seen.equals(local.ip()) || own.contains(seen);
     }
 
-    /** The one that most say, the first among equals. */
+    /** Returns the most frequent vote, or the first in a tie. */
     private static <T> T most(List<T> votes) {
         Map<T, Long> counts = votes.stream()
                 .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()));
@@ -88,7 +88,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
                 .orElseThrow();
     }
 
-    /** How many reflectors have seen the endpoint that most have seen. */
+    /** Returns the number of reflectors that observed the most frequently observed endpoint. */
     private static long agreeing(List<Reflector> voters) {
         Endpoint most = most(voters.stream().map(Reflector::said).toList());
         return voters.stream().filter(voter -> voter.said().equals(most)).count();
@@ -103,7 +103,8 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
             List<Boolean> alone = voters.stream()
                     .flatMap(voter -> voter.sameEverywhere().stream())
                     .toList();
-            // Two who disagree, each of whom has always seen the same: one of them errs, but not about this.
+            // If two reflectors disagree but each is consistent in itself, one of them is wrong about the endpoint, but
+            // not about the mapping.
             if (alone.size() == count && !alone.contains(false)) {
                 return Mapping.ENDPOINT_INDEPENDENT;
             }
@@ -150,14 +151,17 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         return samples;
     }
 
-    /** Whether most have seen the port that the first socket has. */
+    /** Returns whether most reflectors observed the first socket's local port. */
     boolean keepsPort(List<Reflector> voters) {
         return most(voters.stream()
                 .map(voter -> voter.said().port() == local.port())
                 .toList());
     }
 
-    /** What one alone says it has seen is left out where others agree. */
+    /**
+     * Returns the observed addresses. One that only a single reflector reports is omitted if others agree on an
+     * address.
+     */
     private static List<IpAddress> addresses(List<Reflector> voters) {
         Map<IpAddress, Long> votes = voters.stream()
                 .flatMap(voter -> voter.seen.values().stream().map(Endpoint::ip).distinct())

@@ -14,24 +14,28 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Finds out, once, how long idle mappings live (RFC 5780 §4.6). Each of several sockets talks to a reflector and falls silent, for
- * different times; then the first socket asks the reflector to send to the port where it has seen the silent one. What arrives proves
- * a life; so of several reflectors one is enough that can do it. Takes a little longer than {@link #LONGEST}.
+ * Measures the idle timeout of NAT mappings once (RFC 5780 §4.6). Each of several sockets exchanges datagrams with a
+ * reflector and then stays idle for a different time. The first socket then asks the reflector to respond to the idle
+ * socket's external port. An arriving response proves that the mapping is alive, so one capable reflector is enough.
+ * The measurement takes slightly longer than {@link #LONGEST}.
  *
- * <p>Tells one event: empty where no reflector sends to other ports, or nobody answers.
+ * <p>The machine emits one event, which is empty if no reflector responds or none supports RESPONSE-PORT.
  */
 public final class LifetimeMachine implements Machine<DatagramInput<Void>, DatagramOutput<Optional<Lifetime>>> {
-    /** The most reflectors that are asked; further ones are left alone. */
+    /** The maximum number of reflectors queried. Further ones are ignored. */
     public static final int REFLECTORS_MAX = 3;
 
     private static final long SECOND = 1_000_000_000L;
-    /** Just below what boxes are set to: 30 s, 1, 2 min. The first shows whether a reflector can do it at all. */
+    /**
+     * The idle times tested, mostly just below the common timeouts of 30 s, 1 min and 2 min. The first tests whether a
+     * reflector supports the method.
+     */
     private static final List<Integer> SILENCES_S = List.of(1, 10, 28, 58, 118);
 
-    /** The longest silence that is tried. */
+    /** The longest idle time tested. */
     public static final Duration LONGEST = Duration.ofSeconds(SILENCES_S.getLast());
 
-    /** Flows of less than two seconds have a short life on Linux. */
+    /** The duration of the initial exchange. Linux gives flows that last less than two seconds a shorter timeout. */
     private static final long TALK_NS = 3 * SECOND;
 
     private enum Step {
@@ -63,7 +67,7 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
 
     public LifetimeMachine(List<Endpoint> reflectors) {
         if (reflectors.isEmpty()) {
-            throw new IllegalArgumentException("nobody to ask");
+            throw new IllegalArgumentException("the list of reflectors is empty");
         }
         for (Endpoint reflector : reflectors.subList(0, Math.min(REFLECTORS_MAX, reflectors.size()))) {
             for (int seconds : SILENCES_S) {
@@ -164,7 +168,7 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
         return over || opening > 0 ? Env.NEVER : Math.min(questions.nextNs(), waitNs());
     }
 
-    /** What was dropped, by reason. */
+    /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
         return questions.counters();
     }

@@ -22,21 +22,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out, once, what the NATs in front of its first socket do, by asking reflectors (RFC 5780 §4). It begins when that socket is
- * open, and tells one {@link NatReport} after two round trips and the time in which silence is taken for an answer.
+ * Runs NAT behaviour discovery once for its first socket, by querying reflectors (RFC 5780 §4). It begins when that
+ * socket is open, and emits one {@link NatReport} after two round trips and the timeout of the filtering tests.
  *
  * <pre>
- *   first socket     ──► every reflector                        who sees what: mapping, addresses
- *                    ──► the other sockets of three of them
- *   two fresh ones   ──► each of the three, which answers from its other address or port: filtering
- *   two              ──► each other's outer endpoint: hairpin
- *   sixteen          ──► the three, where ports are not kept: allocation
+ *   first socket     ──► every reflector                                  mapping, observed addresses
+ *                    ──► the other sockets of three reflectors
+ *   two new sockets  ──► each of the three, which responds from its other address or port: filtering
+ *   two sockets      ──► each other's external endpoint: hairpinning
+ *   sixteen sockets  ──► the three, if ports are not preserved: port assignment
  * </pre>
  *
- * <p>Three or more reflectors at different addresses outvote one that errs, lies or is dead.
+ * <p>Three or more reflectors at different addresses outvote one that is faulty, malicious or offline.
  */
 public final class NatCheckMachine implements Machine<DatagramInput<Void>, DatagramOutput<NatReport>> {
-    /** The most reflectors that are asked. */
+    /** The maximum number of reflectors. */
     public static final int REFLECTORS_MAX = 16;
 
     private static final long MS = 1_000_000L;
@@ -49,7 +49,10 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     private static final int CHANGE_PORT = 2;
     private static final int CHANGE_BOTH = 6;
 
-    /** From the first answer on, how long others may take to have a say in who goes on being asked. */
+    /**
+     * The time after the first response within which other reflectors must respond to be selected for the further
+     * tests.
+     */
     private static final long SETTLE_NS = 600 * MS;
 
     private static final int GREETINGS = 3;
@@ -64,10 +67,10 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     }
 
     /**
-     * A question.
+     * Identifies a test request.
      *
-     * @param to where it went
-     * @param order of the socket among those of its purpose
+     * @param to the destination of the request
+     * @param order the socket's index among the sockets of its test
      */
     private record Probe(What what, Reflector reflector, Endpoint to, int order) {}
 
@@ -89,14 +92,15 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     private Optional<Boolean> hairpin = Optional.empty();
 
     /**
-     * A check that has not begun.
+     * Creates a check that has not begun yet.
      *
-     * @param reflectors servers of STUN to ask, all of one family, at most {@link #REFLECTORS_MAX}; better with another address
-     * @param own this machine's addresses, for a socket that is bound to all of them
+     * @param reflectors 1 to {@link #REFLECTORS_MAX} STUN servers of one address family, preferably ones that have an
+     *     alternate address
+     * @param own this machine's addresses, for a socket that is bound to the wildcard address
      */
     public NatCheckMachine(List<Endpoint> reflectors, List<IpAddress> own) {
         if (reflectors.isEmpty() || reflectors.size() > REFLECTORS_MAX) {
-            throw new IllegalArgumentException("a check asks 1…16 reflectors, not " + reflectors.size());
+            throw new IllegalArgumentException("a NAT check needs 1 to 16 reflectors, not " + reflectors.size());
         }
         asked = reflectors.stream().distinct().toList();
         this.own = List.copyOf(own);
@@ -125,7 +129,10 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         }
     }
 
-    /** The first socket is the world's; the others are wanted before anything is asked, so that all can be asked at once. */
+    /**
+     * Handles an opened socket. The driver provides the first one. All others are opened before any request is sent, so
+     * that the tests can run in parallel.
+     */
     private void opened(int socket, Env<? super DatagramOutput<NatReport>> env) {
         if (socket == 0) {
             opening = SOCKETS - 1;
@@ -158,7 +165,7 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         switch (what) {
             case MAPPING, HAIRPIN, SAMPLE -> questions.ask(probe, Questions.Path.straight(socket, to), env);
             case OTHER_ADDRESS, OTHER_PORT -> {
-                // A server that does not do it says so from where it was asked.
+                // A server that does not support CHANGE-REQUEST sends its error from the original endpoint.
                 Predicate<Endpoint> from = source -> source.equals(to) || isWanted(probe, source);
                 int flags = what == What.OTHER_PORT ? CHANGE_PORT : CHANGE_BOTH;
                 questions.ask(
@@ -255,7 +262,9 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         return new Findings(List.copyOf(reflectors.values()), sampled, Objects.requireNonNull(sockets.get(0)), own);
     }
 
-    /** Three that have answered are asked for more, those with another address first. */
+    /**
+     * Runs the further tests against three reflectors that have responded, preferring those with an alternate address.
+     */
     private void askOn(Env<? super DatagramOutput<NatReport>> env) {
         List<Reflector> judges = reflectors.values().stream()
                 .filter(Reflector::answers)
@@ -288,7 +297,7 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         }
     }
 
-    /** Two own sockets send to where others see them, until one hears the other. */
+    /** Tests hairpinning. Two local sockets send to each other's external endpoints until one receives a datagram. */
     private void greet(Env<? super DatagramOutput<NatReport>> env) {
         if (greeting == null) {
             boolean known = outside.stream().noneMatch(List::isEmpty);
@@ -320,7 +329,7 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         return over ? Env.NEVER : Math.min(questions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, greetNs));
     }
 
-    /** What was dropped, by reason. */
+    /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
         return questions.counters();
     }

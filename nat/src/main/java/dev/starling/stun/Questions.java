@@ -19,26 +19,26 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests under way. Only the answer to one of them is taken: with its id of 96 random bits, once, at the right socket and from the
- * right address.
+ * The STUN client transactions in flight, with their retransmissions. A response is accepted only once, and only if it
+ * has the random 96-bit transaction id of a request and arrives at the expected socket from the expected address.
  *
- * @param <T> what the asker calls its questions
+ * @param <T> the type by which the caller identifies its requests
  */
 public final class Questions<T> {
     /**
-     * Where a request goes and its answer has to come from.
+     * The destination of a request, and the route that its response must take.
      *
-     * @param socket that sends
-     * @param answered the socket to which the answer comes; another one with RESPONSE-PORT
+     * @param socket the socket that sends the request
+     * @param answered the socket at which the response must arrive; it differs from {@code socket} with RESPONSE-PORT
      */
     public record Path(int socket, Endpoint to, int answered, Predicate<Endpoint> from) {
-        /** There and back. */
+        /** Returns a path whose response comes from the destination to the sending socket. */
         public static Path straight(int socket, Endpoint to) {
             return new Path(socket, to, socket, to::equals);
         }
     }
 
-    /** An answer to the question {@code name}, of type SUCCESS or ERROR. */
+    /** A response of type SUCCESS or ERROR to the request {@code name}. */
     public record Answer<T>(T name, Endpoint from, StunMessage message) {}
 
     private static final class Question<T> {
@@ -57,7 +57,7 @@ public final class Questions<T> {
         }
     }
 
-    /** The numbers that RFC 3489, 5780, 8489 and 8656 have given out or set aside. */
+    /** The attribute types that RFC 3489, 5780, 8489 and 8656 have assigned or reserved. */
     private static final Set<Integer> KNOWN =
             IntStream.rangeClosed(1, StunAttribute.RESPONSE_PORT).boxed().collect(Collectors.toUnmodifiableSet());
 
@@ -65,7 +65,7 @@ public final class Questions<T> {
     private final Map<Bytes, Question<T>> open = new LinkedHashMap<>();
     private final EnumMap<StunRejection, Long> rejected = new EnumMap<>(StunRejection.class);
 
-    /** None is under way. */
+    /** Creates an empty transaction table. */
     public Questions(StunPatience patience) {
         this.patience = patience;
     }
@@ -75,7 +75,7 @@ public final class Questions<T> {
         ask(name, path, request, StunCodec.encode(request), env);
     }
 
-    /** Asks anything: a request, and its bytes with what protects them. */
+    /** Starts a transaction for any request. {@code encoded} is its wire format, including any integrity attribute. */
     public <E> void ask(T name, Path path, StunMessage request, byte[] encoded, Env<? super DatagramOutput<E>> env) {
         Question<T> question = new Question<>(name, path, request.method(), encoded);
         open.put(request.transaction(), question);
@@ -88,13 +88,19 @@ public final class Questions<T> {
         env.out(new DatagramOutput.Send<>(question.path.socket(), question.path.to(), question.request.clone()));
     }
 
-    /** The answer that a datagram is; null when it is none, which is counted. */
+    /**
+     * Returns the response in a datagram, or null if the datagram is not a valid response. Dropped datagrams are
+     * counted.
+     */
     @Nullable
     public Answer<T> received(int socket, Endpoint from, byte[] data) {
         return received(socket, from, data, any -> true);
     }
 
-    /** The same where answers have to be signed: one that is not is as if it had never come, and the request is repeated. */
+    /**
+     * Returns the response in a datagram if it is also authentic. An unauthenticated response is dropped, and the
+     * request continues to be retransmitted.
+     */
     @Nullable
     public Answer<T> received(int socket, Endpoint from, byte[] data, Predicate<StunMessage> signed) {
         StunMessage message = read(data);
@@ -126,7 +132,7 @@ public final class Questions<T> {
             try {
                 return StunCodec.decode(data);
             } catch (IllegalArgumentException malformed) {
-                // Counted below.
+                // The datagram is counted below.
             }
         }
         refuse(StunRejection.MALFORMED);
@@ -138,7 +144,7 @@ public final class Questions<T> {
         return null;
     }
 
-    /** Asks again what has not been answered; returns what is given up now. */
+    /** Retransmits the requests that are due, and returns those that have timed out. */
     public <E> List<T> again(Env<? super DatagramOutput<E>> env) {
         List<T> silent = new ArrayList<>(0);
         for (Iterator<Question<T>> all = open.values().iterator(); all.hasNext(); ) {
@@ -155,7 +161,7 @@ public final class Questions<T> {
         return silent;
     }
 
-    /** Whether a question of this kind is open. */
+    /** Returns whether a request in flight matches the predicate. */
     boolean any(Predicate<? super T> which) {
         return open.values().stream().anyMatch(question -> which.test(question.name));
     }
@@ -168,7 +174,7 @@ public final class Questions<T> {
         open.clear();
     }
 
-    /** When {@link #again} next has something to do. */
+    /** Returns the time at which {@link #again} next has work to do. */
     public long nextNs() {
         long next = Env.NEVER;
         for (Question<T> question : open.values()) {
@@ -177,7 +183,7 @@ public final class Questions<T> {
         return next;
     }
 
-    /** What was dropped, by reason. */
+    /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>();
         rejected.forEach((reason, count) -> all.put("rejected." + reason.code(), count));

@@ -9,23 +9,26 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One server, known by its address, and what it has said during a check. Of what it says of its other address nothing counts for others. */
+/**
+ * One STUN server, identified by its IP address, and its responses during a check. Its claims about its alternate
+ * address never affect the results of other servers.
+ */
 final class Reflector {
-    /** What came of asking for an answer from elsewhere. */
+    /** The result of requesting a response from a different address or port. */
     enum Outcome {
-        /** It was not asked, or cannot do it. */
+        /** The test was not run, or the server does not support it. */
         UNKNOWN,
         CAME,
-        /** Nothing came. */
+        /** No response arrived. */
         FILTERED
     }
 
     final Endpoint at;
-    /** Where datagrams of the first socket came from, by where they were sent to. */
+    /** The observed endpoints of the first socket, by the server endpoint that was queried. */
     final Map<Endpoint, Endpoint> seen = new LinkedHashMap<>();
-    /** The ports of the samples, by their order. */
+    /** The observed ports of the sample sockets, by order. */
     final Map<Integer, Integer> ports = new LinkedHashMap<>();
-    /** Its other address with its other port (RFC 5780 §7.4). */
+    /** The server's alternate address and port (RFC 5780 §7.4). */
     @Nullable
     Endpoint other;
 
@@ -40,12 +43,12 @@ final class Reflector {
         return !seen.isEmpty();
     }
 
-    /** The first that it said. */
+    /** Returns the first endpoint that the server observed. */
     Endpoint said() {
         return Objects.requireNonNull(seen.values().iterator().next());
     }
 
-    /** Believes an OTHER-ADDRESS only where the server can have it. */
+    /** Accepts an OTHER-ADDRESS only if it is plausible for this server. */
     void other(Optional<Endpoint> named) {
         other = named.filter(
                         endpoint -> isNear(endpoint) && !endpoint.ip().equals(at.ip()) && endpoint.port() != at.port())
@@ -53,8 +56,8 @@ final class Reflector {
     }
 
     /**
-     * Whether we may send to an endpoint because this server has named it: a public one does not get anybody to send into his own
-     * network, and nobody gets us to send to everybody.
+     * Returns whether we may send to an endpoint that this server has named. A public server must not direct us into a
+     * private network, and no server may direct us to a multicast or broadcast address.
      */
     boolean isNear(Endpoint named) {
         IpAddress ip = named.ip().leadsTo();
@@ -64,12 +67,12 @@ final class Reflector {
                 && ip.isPrivate() == at.ip().isPrivate();
     }
 
-    /** Whether an endpoint can be anybody's at all. */
+    /** Returns whether the endpoint is a valid unicast endpoint. */
     static boolean isHost(Endpoint named) {
         return named.port() != 0 && !named.ip().isAny() && !named.ip().isMulticastOrReserved();
     }
 
-    /** Silence says nothing where that place does not answer when it is asked itself either. */
+    /** Discards a FILTERED result if the alternate endpoint did not respond to a direct request either. */
     void doubt() {
         Endpoint far = other;
         if (far != null && fromOtherAddress == Outcome.FILTERED && !seen.containsKey(far)) {
@@ -80,7 +83,7 @@ final class Reflector {
         }
     }
 
-    /** Its other three sockets; none where it has named no other address. */
+    /** Returns the server's other three endpoints, or an empty list if it has no alternate address. */
     List<Endpoint> others() {
         Endpoint far = other;
         return far == null ? List.of() : List.of(otherPort(far), new Endpoint(far.ip(), at.port()), far);
@@ -90,13 +93,16 @@ final class Reflector {
         return new Endpoint(at.ip(), far.port());
     }
 
-    /** Whether all that it has seen is the same; empty where it has looked from one address only. */
+    /** Returns whether all its observations are equal, or empty if they all come from one server address. */
     Optional<Boolean> sameEverywhere() {
         boolean compared = seen.keySet().stream().map(Endpoint::ip).distinct().count() > 1;
         return compared ? Optional.of(seen.values().stream().distinct().count() == 1) : Optional.empty();
     }
 
-    /** Whether two ports of one address have seen the same; empty where it has no two. */
+    /**
+     * Returns whether two ports of one server address made the same observation, or empty if no address was queried at
+     * two ports.
+     */
     Optional<Boolean> sameByAddress() {
         Map<IpAddress, Endpoint> first = new LinkedHashMap<>();
         boolean compared = false;

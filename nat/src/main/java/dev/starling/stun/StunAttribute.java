@@ -5,18 +5,18 @@ import dev.starling.core.Endpoint;
 import java.util.List;
 
 /**
- * An attribute: a type and what it holds, whatever that is. The constants are the types of RFC 8489 (§18.3), RFC 5780 (§7), RFC 8656
- * (§18) and RFC 8445 (§20.2).
+ * A STUN attribute with an uninterpreted value. The constants are the types from RFC 8489 (§18.3), RFC 5780 (§7), RFC
+ * 8656 (§18) and RFC 8445 (§20.2).
  *
- * @param type 0…65535; below 0x8000 whoever does not know it must not go on
- * @param value without padding, at most 65,535 bytes
+ * @param type 0 to 65535; types below 0x8000 are comprehension-required
+ * @param value the value without padding, of at most 65,535 bytes
  */
 public record StunAttribute(int type, Bytes value) {
     public static final int MAPPED_ADDRESS = 0x0001;
     public static final int CHANGE_REQUEST = 0x0003;
-    /** RFC 3489, for clients of that age. */
+    /** A type from RFC 3489, for legacy clients. */
     public static final int SOURCE_ADDRESS = 0x0004;
-    /** RFC 3489, for clients of that age. */
+    /** A type from RFC 3489, for legacy clients. */
     public static final int CHANGED_ADDRESS = 0x0005;
 
     public static final int USERNAME = 0x0006;
@@ -63,61 +63,68 @@ public record StunAttribute(int type, Bytes value) {
 
     public StunAttribute {
         if (type < 0 || type > TYPE_MAX) {
-            throw new IllegalArgumentException("the type of an attribute lies in 0…65535, not " + type);
+            throw new IllegalArgumentException("the attribute type must be 0 to 65535, not " + type);
         }
         if (value.length() > VALUE_BYTES_MAX) {
-            throw new IllegalArgumentException("an attribute has at most 65535 bytes, not " + value.length());
+            throw new IllegalArgumentException(
+                    "an attribute value must have at most 65535 bytes, not " + value.length());
         }
     }
 
-    /** Whether a request with it is to be refused by those who do not know it (RFC 8489 §14). */
+    /**
+     * Returns whether the attribute is comprehension-required, so that a receiver that does not know it must reject the
+     * message (RFC 8489 §14).
+     */
     public boolean required() {
         return type < OPTIONAL;
     }
 
-    /** A text in UTF-8, such as SOFTWARE, USERNAME, REALM or NONCE. */
+    /** Returns a UTF-8 text attribute, such as SOFTWARE, USERNAME, REALM or NONCE. */
     public static StunAttribute text(int type, String text) {
         return new StunAttribute(type, Bytes.utf8(text));
     }
 
-    /** Four bytes: CHANGE-REQUEST, PRIORITY, LIFETIME and the like. */
+    /** Returns a 32-bit attribute, such as CHANGE-REQUEST, PRIORITY or LIFETIME. */
     public static StunAttribute number(int type, int value) {
         return new StunAttribute(type, Wire.u32(value));
     }
 
-    /** A port and two bytes that are reserved: RESPONSE-PORT, CHANNEL-NUMBER. */
+    /** Returns an attribute with a 16-bit number and two reserved bytes: RESPONSE-PORT or CHANNEL-NUMBER. */
     public static StunAttribute port(int type, int port) {
         return number(type, port << 16);
     }
 
-    /** An address as it is: MAPPED-ADDRESS, RESPONSE-ORIGIN, OTHER-ADDRESS. */
+    /** Returns a plain address attribute: MAPPED-ADDRESS, RESPONSE-ORIGIN or OTHER-ADDRESS. */
     public static StunAttribute address(int type, Endpoint address) {
         return new StunAttribute(type, Wire.address(address, Bytes.EMPTY));
     }
 
-    /** An address that no box on the way recognises and rewrites: XOR-MAPPED-ADDRESS and those of TURN (RFC 8489 §14.2). */
+    /**
+     * Returns an XOR-encoded address attribute, which middleboxes do not recognize and rewrite: XOR-MAPPED-ADDRESS or
+     * one of TURN's addresses (RFC 8489 §14.2).
+     */
     public static StunAttribute xorAddress(int type, Endpoint address, Bytes transaction) {
         return new StunAttribute(type, Wire.address(address, Wire.mask(transaction)));
     }
 
     /**
-     * ERROR-CODE.
+     * Returns an ERROR-CODE attribute.
      *
-     * @param code 300…699
-     * @param reason for people
+     * @param code 300 to 699
+     * @param reason the human-readable reason phrase
      */
     public static StunAttribute error(int code, String reason) {
         if (code < 300 || code > 699) {
-            throw new IllegalArgumentException("an error code lies in 300…699, not " + code);
+            throw new IllegalArgumentException("the error code must be 300 to 699, not " + code);
         }
         Bytes text = Bytes.utf8(reason);
         if (text.length() > REASON_BYTES_MAX) {
-            throw new IllegalArgumentException("a reason has at most 763 bytes, not " + text.length());
+            throw new IllegalArgumentException("the reason phrase must have at most 763 bytes, not " + text.length());
         }
         return new StunAttribute(ERROR_CODE, Bytes.concat(Wire.u32((code / 100) << 8 | (code % 100)), text));
     }
 
-    /** UNKNOWN-ATTRIBUTES: why a request is refused with 420. */
+    /** Returns an UNKNOWN-ATTRIBUTES attribute, which lists the causes of a 420 error. */
     public static StunAttribute unknown(List<Integer> types) {
         byte[] all = new byte[2 * types.size()];
         for (int i = 0; i < types.size(); i++) {

@@ -8,36 +8,39 @@ import dev.starling.core.Machine;
 import java.util.SortedMap;
 
 /**
- * Asks servers where the datagrams of its first socket come from. A command is the server to ask; as many as wanted at once, up to
- * {@link #QUESTIONS_MAX}.
+ * A STUN client, which asks servers for the observed address of its first socket. Each command is a server to query. Up
+ * to {@link #QUESTIONS_MAX} requests may be in flight.
  */
 public final class StunClientMachine
         implements Machine<DatagramInput<Endpoint>, DatagramOutput<StunClientMachine.Event>> {
-    /** What a client has to tell; one event for each question. */
+    /** The result of a request. Each request produces exactly one event. */
     public sealed interface Event {
-        /** The server that was asked. */
+        /** Returns the server that was queried. */
         Endpoint server();
 
-        /** The server has seen our datagram come from {@code seen}. It may lie: ask several. */
+        /**
+         * The server observed our request coming from {@code seen}. The value is not authenticated, so query several
+         * servers.
+         */
         record Seen(Endpoint server, Endpoint seen) implements Event {}
 
         /**
-         * The server answers, but not this.
+         * The server responded with an error.
          *
-         * @param code 300…699; 0 for an answer without an address
+         * @param code 300 to 699, or 0 for a response without an address
          */
         record Refused(Endpoint server, int code, String reason) implements Event {}
 
-        /** No answer has come. */
+        /** The request has timed out. */
         record Silent(Endpoint server) implements Event {}
     }
 
-    /** Further questions are answered by {@link Event.Silent} at once. */
+    /** The maximum number of requests in flight. Further ones produce {@link Event.Silent} immediately. */
     public static final int QUESTIONS_MAX = 64;
 
     private final Questions<Endpoint> questions;
 
-    /** Nobody has been asked. */
+    /** Creates a client without requests. */
     public StunClientMachine() {
         questions = new Questions<>(StunPatience.STANDARD);
     }
@@ -73,7 +76,7 @@ public final class StunClientMachine
             return new Event.Seen(server, answer.mapped().get());
         }
         StunMessage.Failure failure =
-                answer.failure().orElse(new StunMessage.Failure(0, "an answer without an address"));
+                answer.failure().orElse(new StunMessage.Failure(0, "the response contains no address"));
         return new Event.Refused(server, failure.code(), failure.reason());
     }
 
@@ -86,7 +89,7 @@ public final class StunClientMachine
         return questions.nextNs();
     }
 
-    /** What was dropped, by reason. */
+    /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
         return questions.counters();
     }

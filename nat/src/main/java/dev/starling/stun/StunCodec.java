@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages as bytes (RFC 8489 §5, §14):
+ * Encodes and decodes STUN messages (RFC 8489 §5, §14). The numbers are field sizes in bytes:
  *
  * <pre>
- *   2 type and method | 2 length of the attributes | 4 cookie 2112A442 | 12 transaction
- *   2 type | 2 length | value, filled up to a multiple of 4                              … for each attribute
+ *   2 class and method | 2 length of the attributes | 4 magic cookie 2112A442 | 12 transaction id
+ *   2 type | 2 length | value, padded to a multiple of 4                                 … for each attribute
  * </pre>
  */
 public final class StunCodec {
-    /** A message without attributes. */
+    /** The size of the header, which is also that of a message without attributes. */
     public static final int HEADER_BYTES = 20;
 
-    /** The most attributes of a message that is understood. */
+    /** The maximum number of attributes in a decoded message. */
     public static final int ATTRIBUTES_MAX = 64;
 
     static final int ATTRIBUTE_HEADER_BYTES = 4;
@@ -25,12 +25,16 @@ public final class StunCodec {
 
     private StunCodec() {}
 
-    /** Whether a datagram is to be taken for STUN where other protocols share the port: form and cookie say so. */
+    /**
+     * Returns whether a datagram has the form and the magic cookie of STUN. Use it when other protocols share the port.
+     */
     public static boolean isStun(byte[] datagram) {
         return isMessage(datagram) && Wire.u32(datagram, 4) == Wire.COOKIE;
     }
 
-    /** The same without the cookie, which RFC 3489 does not know. */
+    /**
+     * Returns whether a datagram has the form of STUN. The cookie is not checked, because RFC 3489 does not have it.
+     */
     static boolean isMessage(byte[] datagram) {
         return datagram.length >= HEADER_BYTES
                 && (datagram[0] & 0xc0) == 0
@@ -38,19 +42,19 @@ public final class StunCodec {
                 && Wire.u16(datagram, 2) == datagram.length - HEADER_BYTES;
     }
 
-    /** The bytes that a value takes, filled up. */
+    /** Returns the size of a value including its padding. */
     static int padded(int length) {
         return (length + 3) & ~3;
     }
 
-    /** The bytes of a message without any protection. */
+    /** Encodes a message without MESSAGE-INTEGRITY or FINGERPRINT. */
     public static byte[] encode(StunMessage message) {
         int length = HEADER_BYTES;
         for (StunAttribute attribute : message.attributes()) {
             length += ATTRIBUTE_HEADER_BYTES + padded(attribute.value().length());
         }
         if (length > MESSAGE_BYTES_MAX) {
-            throw new IllegalArgumentException("a message has at most 65535 bytes, not " + length);
+            throw new IllegalArgumentException("a STUN message must have at most 65535 bytes, not " + length);
         }
         byte[] out = new byte[length];
         Wire.putU16(out, 0, typeOf(message));
@@ -73,7 +77,9 @@ public final class StunCodec {
         return at + ATTRIBUTE_HEADER_BYTES + padded(length);
     }
 
-    /** RFC 8489 §5: the two bits of the class lie between those of the method. */
+    /**
+     * Returns the message type field, in which the two class bits are interleaved with the method bits (RFC 8489 §5).
+     */
     private static int typeOf(StunMessage message) {
         int method = message.method();
         int kind = message.type().ordinal();
@@ -81,13 +87,13 @@ public final class StunCodec {
     }
 
     /**
-     * Reads a message. What comes behind MESSAGE-INTEGRITY is nobody's word and left out (RFC 8489 §14.5).
+     * Decodes a message. Attributes after MESSAGE-INTEGRITY are not authenticated and are ignored (RFC 8489 §14.5).
      *
-     * @throws IllegalArgumentException when it is none, or its FINGERPRINT is wrong
+     * @throws IllegalArgumentException if the message is malformed or its FINGERPRINT is wrong
      */
     public static StunMessage decode(byte[] datagram) {
         if (!isMessage(datagram)) {
-            throw new IllegalArgumentException("no STUN message: its length or its first bits are others");
+            throw new IllegalArgumentException("not a STUN message: its length or its first two bits are invalid");
         }
         List<StunAttribute> attributes = new ArrayList<>();
         boolean sealed = false;
@@ -97,7 +103,7 @@ public final class StunCodec {
             int length = Wire.u16(datagram, at + 2);
             int next = at + ATTRIBUTE_HEADER_BYTES + padded(length);
             if (next > datagram.length) {
-                throw new IllegalArgumentException("attribute " + type + " ends behind the message");
+                throw new IllegalArgumentException("attribute " + type + " extends beyond the end of the message");
             }
             switch (type) {
                 case StunAttribute.MESSAGE_INTEGRITY, StunAttribute.MESSAGE_INTEGRITY_SHA256 -> sealed = true;
@@ -110,7 +116,7 @@ public final class StunCodec {
                 }
             }
             if (attributes.size() > ATTRIBUTES_MAX) {
-                throw new IllegalArgumentException("more than " + ATTRIBUTES_MAX + " attributes");
+                throw new IllegalArgumentException("the STUN message has more than " + ATTRIBUTES_MAX + " attributes");
             }
             at = next;
         }

@@ -9,14 +9,15 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * A message, without what protects it on the way: MESSAGE-INTEGRITY and FINGERPRINT belong to the bytes (see {@link StunSeal}).
+ * A STUN message without MESSAGE-INTEGRITY and FINGERPRINT, which apply to the encoded bytes (see {@link StunSeal}).
  *
- * @param method 0…4095, such as {@link #BINDING}
- * @param transaction 12 random bytes that the answer repeats; 16 in the messages of RFC 3489, which have no cookie
- * @param attributes in their order; of several of one type the first counts
+ * @param method 0 to 4095, such as {@link #BINDING}
+ * @param transaction the transaction id: 12 random bytes that the response echoes, or 16 in RFC 3489 messages, which
+ *     have no cookie
+ * @param attributes the attributes in order; if a type is repeated, the first one counts
  */
 public record StunMessage(Type type, int method, Bytes transaction, List<StunAttribute> attributes) {
-    /** What a message is (RFC 8489 §5). */
+    /** The message class (RFC 8489 §5). */
     public enum Type {
         REQUEST,
         INDICATION,
@@ -25,10 +26,10 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
     }
 
     /**
-     * Why a request was refused.
+     * The content of an ERROR-CODE attribute.
      *
-     * @param code 300…699
-     * @param reason for people, by the server
+     * @param code 300 to 699
+     * @param reason the server's human-readable reason phrase
      */
     public record Failure(int code, String reason) {}
 
@@ -41,32 +42,32 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
 
     public StunMessage {
         if (method < 0 || method > METHOD_MAX) {
-            throw new IllegalArgumentException("a method lies in 0…4095, not " + method);
+            throw new IllegalArgumentException("the STUN method must be 0 to 4095, not " + method);
         }
         if (transaction.length() != TRANSACTION_BYTES && transaction.length() != OLD_TRANSACTION_BYTES) {
-            throw new IllegalArgumentException("a transaction id has 12 bytes, not " + transaction.length());
+            throw new IllegalArgumentException("a transaction id must have 12 bytes, not " + transaction.length());
         }
         attributes = List.copyOf(attributes);
     }
 
-    /** A Binding request with an id that nobody can guess. */
+    /** Returns a Binding request with a random transaction id. */
     public static StunMessage binding(RandomGenerator random, StunAttribute... attributes) {
         byte[] transaction = new byte[TRANSACTION_BYTES];
         random.nextBytes(transaction);
         return new StunMessage(Type.REQUEST, BINDING, Bytes.wrap(transaction), List.of(attributes));
     }
 
-    /** An answer to this request. */
+    /** Returns a response to this request. */
     public StunMessage answer(Type answer, List<StunAttribute> with) {
         return new StunMessage(answer, method, transaction, with);
     }
 
-    /** Whether it has the form of RFC 3489, which knows no XOR addresses. */
+    /** Returns whether this is an RFC 3489 message. That version has no XOR-encoded addresses. */
     public boolean old() {
         return transaction.length() == OLD_TRANSACTION_BYTES;
     }
 
-    /** What the first attribute of a type holds. */
+    /** Returns the value of the first attribute of a type. */
     public Optional<Bytes> value(int attribute) {
         for (StunAttribute each : attributes) {
             if (each.type() == attribute) {
@@ -76,32 +77,32 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
         return Optional.empty();
     }
 
-    /** A text; malformed UTF-8 becomes U+FFFD. */
+    /** Returns a text attribute. Malformed UTF-8 is replaced with U+FFFD. */
     public Optional<String> text(int attribute) {
         return value(attribute).map(Bytes::text);
     }
 
-    /** Four bytes as a number; empty also for another length. */
+    /** Returns a 32-bit attribute, or empty if it is absent or has a different length. */
     public Optional<Integer> number(int attribute) {
         return value(attribute).filter(value -> value.length() == 4).map(value -> Wire.u32(value.shared(), 0));
     }
 
-    /** The port in RESPONSE-PORT or CHANNEL-NUMBER. */
+    /** Returns the number in RESPONSE-PORT or CHANNEL-NUMBER. */
     public Optional<Integer> port(int attribute) {
         return number(attribute).map(value -> value >>> 16);
     }
 
-    /** An address that is written as it is; empty also when it is malformed. */
+    /** Returns a plain address attribute, or empty if it is absent or malformed. */
     public Optional<Endpoint> address(int attribute) {
         return value(attribute).flatMap(value -> Wire.address(value, Bytes.EMPTY));
     }
 
-    /** An address of the XOR kind; empty also when it is malformed. */
+    /** Returns an XOR-encoded address attribute, or empty if it is absent or malformed. */
     public Optional<Endpoint> xorAddress(int attribute) {
         return value(attribute).flatMap(value -> Wire.address(value, Wire.mask(transaction)));
     }
 
-    /** All addresses of one XOR kind, in their order; empty ones are malformed. */
+    /** Returns all XOR-encoded address attributes of one type, in order. A malformed one is an empty element. */
     public List<Optional<Endpoint>> xorAddresses(int attribute) {
         return attributes.stream()
                 .filter(each -> each.type() == attribute)
@@ -109,12 +110,12 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
                 .toList();
     }
 
-    /** Whom the server has seen asking: XOR-MAPPED-ADDRESS, or MAPPED-ADDRESS of one that has no other. */
+    /** Returns the observed address from XOR-MAPPED-ADDRESS, or else from MAPPED-ADDRESS. */
     public Optional<Endpoint> mapped() {
         return xorAddress(StunAttribute.XOR_MAPPED_ADDRESS).or(() -> address(StunAttribute.MAPPED_ADDRESS));
     }
 
-    /** ERROR-CODE. */
+    /** Returns the content of the ERROR-CODE attribute. */
     public Optional<Failure> failure() {
         return value(StunAttribute.ERROR_CODE)
                 .filter(value -> value.length() >= 4)
@@ -123,7 +124,7 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
                         value.slice(4, value.length()).text()));
     }
 
-    /** The attributes that forbid an answer to whoever knows no more than these, each once. */
+    /** Returns the distinct comprehension-required attribute types that are not in {@code known}. */
     public List<Integer> unknown(Set<Integer> known) {
         List<Integer> unknown = new ArrayList<>(0);
         for (StunAttribute each : attributes) {

@@ -1,29 +1,30 @@
 package dev.starling.stun;
 
 /**
- * How often a request is sent over UDP, and when it is given up.
+ * The retransmission schedule of a STUN request over UDP.
  *
- * @param firstNs from the first to the second time
- * @param growth how many times longer each further pause is than the one before
- * @param sends how often in all, at least 1
- * @param lastNs how long to wait after the last time
+ * @param firstNs the interval between the first two transmissions (RTO)
+ * @param growth the factor by which each further interval grows
+ * @param sends the total number of transmissions, at least 1
+ * @param lastNs the time to wait after the last transmission
  */
 public record StunPatience(long firstNs, int growth, int sends, long lastNs) {
     private static final long MS = 1_000_000L;
 
-    /** RFC 8489 §6.2.1: given up after 39.5 s. */
+    /** The schedule of RFC 8489 §6.2.1, which times out after 39.5 s. */
     public static final StunPatience STANDARD = new StunPatience(500 * MS, 2, 7, 8000 * MS);
 
-    /** For questions whose answer may be silence: given up after 1.25 s. */
+    /** A schedule for tests in which a timeout is an expected result. It times out after 1.25 s. */
     public static final StunPatience SHORT = new StunPatience(250 * MS, 1, 4, 500 * MS);
 
     public StunPatience {
         if (firstNs < 1 || growth < 1 || sends < 1 || lastNs < 1) {
-            throw new IllegalArgumentException("no patience: " + sends + " times, first after " + firstNs + " ns");
+            throw new IllegalArgumentException("all values of a retransmission schedule must be positive: firstNs "
+                    + firstNs + ", growth " + growth + ", sends " + sends + ", lastNs " + lastNs);
         }
     }
 
-    /** How long to wait after a request was sent so often. */
+    /** Returns the time to wait after the given number of transmissions. */
     long afterNs(int sent) {
         if (sent >= sends) {
             return lastNs;

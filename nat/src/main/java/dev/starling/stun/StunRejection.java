@@ -2,26 +2,29 @@ package dev.starling.stun;
 
 import java.util.Locale;
 
-/** Why something that came in was dropped. Every reason has a counter and a test. */
+/** The reason why a received datagram was dropped. Every reason has a counter and a test. */
 enum StunRejection {
-    /** Not a STUN message. */
+    /** The datagram is not a valid STUN message. */
     MALFORMED,
-    /** Not what this side takes: an answer to a server, a request to a client, another method. */
+    /**
+     * The message does not suit this role: a response sent to a server, a request sent to a client, or an unsupported
+     * method.
+     */
     UNEXPECTED,
-    /** The sender's network, or all together, ask too often. */
+    /** The sender's network, or all senders together, exceeded the rate limit. */
     RATE,
-    /** Nobody can be answered there. */
+    /** The source endpoint is not one that a response could be sent to. */
     BAD_SOURCE,
-    /** No request of ours has this id, or not any more: forged, repeated or very late. */
+    /** No request in flight has this transaction id. The response is forged, duplicated or very late. */
     UNKNOWN_TRANSACTION,
-    /** The id is right, but the answer comes from elsewhere or to another socket than it has to. */
+    /** The transaction id matches, but the response came from the wrong source or arrived at the wrong socket. */
     WRONG_SOURCE,
-    /** An answer that has to be understood in a part that is not (RFC 8489 §6.3.3). */
+    /** The response has an unknown comprehension-required attribute (RFC 8489 §6.3.3). */
     UNKNOWN_ATTRIBUTE,
-    /** An answer that is not signed as its request was (RFC 8489 §9.2.5). */
+    /** The response to an authenticated request lacks a valid MESSAGE-INTEGRITY (RFC 8489 §9.2.5). */
     UNSIGNED;
 
-    /** The name in counters: lower case with dashes. */
+    /** Returns the name used in counters, in lower case with dashes. */
     String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

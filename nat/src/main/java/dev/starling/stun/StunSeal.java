@@ -8,13 +8,14 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
- * What protects a message on its way: MESSAGE-INTEGRITY under a key that both sides know (RFC 8489 §14.5, §14.6), and FINGERPRINT,
- * which tells STUN from other protocols on the same port (§14.7). Both are over the bytes, so they are added to and checked in these.
+ * The STUN message integrity algorithms, which compute MESSAGE-INTEGRITY with a shared key (RFC 8489 §14.5, §14.6).
+ * This type also handles FINGERPRINT, which distinguishes STUN from other protocols on the same port (§14.7). Both
+ * attributes cover the encoded message, so all methods work on bytes.
  */
 public enum StunSeal {
-    /** HMAC-SHA-1, which every implementation knows. */
+    /** HMAC-SHA-1, which every implementation supports. */
     SHA1(StunAttribute.MESSAGE_INTEGRITY, 20, 20),
-    /** HMAC-SHA-256; others may send it shortened to 16 bytes and more. */
+    /** HMAC-SHA-256. Other implementations may truncate it to as few as 16 bytes. */
     SHA256(StunAttribute.MESSAGE_INTEGRITY_SHA256, 16, 32);
 
     private static final int FINGERPRINT_BYTES = 8;
@@ -30,17 +31,20 @@ public enum StunSeal {
         this.bytesMax = bytesMax;
     }
 
-    /** The key of two who share a password only, as in ICE (RFC 8489 §9.1.1). */
+    /** Returns the key for short-term credentials, as used in ICE (RFC 8489 §9.1.1). */
     public static Bytes shortTermKey(String password) {
         return Bytes.utf8(opaque(password));
     }
 
-    /** The key of a user of a server, as in TURN (RFC 8489 §9.2.2), for {@link #SHA1} and where no algorithm was agreed on. */
+    /**
+     * Returns the key for long-term credentials, as used in TURN (RFC 8489 §9.2.2). It applies to {@link #SHA1} and
+     * whenever no password algorithm was negotiated.
+     */
     public static Bytes longTermKey(String user, String realm, String password) {
         return Bytes.wrap(Hashes.md5(longTerm(user, realm, password)));
     }
 
-    /** The same where PASSWORD-ALGORITHM says SHA-256. */
+    /** Returns the key for long-term credentials if PASSWORD-ALGORITHM is SHA-256. */
     public static Bytes longTermKeySha256(String user, String realm, String password) {
         return Bytes.wrap(Hashes.sha256(longTerm(user, realm, password)));
     }
@@ -49,24 +53,27 @@ public enum StunSeal {
         return Bytes.utf8(user + ":" + opaque(realm) + ":" + opaque(password)).toArray();
     }
 
-    /** RFC 8265 §4.2.2: every space is a plain one, characters are composed. */
+    /**
+     * Applies the OpaqueString profile (RFC 8265 §4.2.2): all spaces become ASCII spaces, and the text is normalized to
+     * NFC.
+     */
     private static String opaque(String text) {
         return Normalizer.normalize(text.replaceAll("\\p{Zs}", " "), Normalizer.Form.NFC);
     }
 
-    /** The message with this integrity at its end. */
+    /** Returns the message with this integrity attribute appended. */
     public byte[] sign(byte[] message, Bytes key) {
         byte[] out = longer(message, StunCodec.ATTRIBUTE_HEADER_BYTES + bytesMax);
         StunCodec.put(out, message.length, new StunAttribute(attribute, Bytes.wrap(hmac(out, message.length, key))));
         return out;
     }
 
-    /** Whether a message has such an integrity, of whomever it is. */
+    /** Returns whether the message has this integrity attribute, without verifying it. */
     public boolean isOn(byte[] message) {
         return StunCodec.isMessage(message) && find(message, attribute) >= 0;
     }
 
-    /** Whether a message has this integrity, made with this key. */
+    /** Returns whether the message has this integrity attribute and it is valid for {@code key}. */
     public boolean isValid(byte[] message, Bytes key) {
         int at = StunCodec.isMessage(message) ? find(message, attribute) : -1;
         if (at < 0) {
@@ -83,18 +90,23 @@ public enum StunSeal {
         return MessageDigest.isEqual(expected, Arrays.copyOfRange(message, start, start + length));
     }
 
-    /** The integrity by which a message is judged: SHA-256 where it has that (RFC 8489 §9.2.4). */
+    /**
+     * Returns the algorithm by which to verify a message: SHA-256 if that attribute is present, or else SHA-1 (RFC 8489
+     * §9.2.4).
+     */
     public static StunSeal of(byte[] message) {
         return SHA256.isOn(message) ? SHA256 : SHA1;
     }
 
-    /** Over all that comes before it; the header already counts it in. */
+    /**
+     * Computes the HMAC of the bytes before the attribute. The length in the header must already include the attribute.
+     */
     private byte[] hmac(byte[] message, int until, Bytes key) {
         byte[] part = message.length == until ? message : Arrays.copyOf(message, until);
         return this == SHA1 ? Hashes.hmacSha1(key.shared(), part) : Hashes.hmacSha256(key.shared(), part);
     }
 
-    /** The message with FINGERPRINT as its last attribute. */
+    /** Returns the message with FINGERPRINT appended. */
     public static byte[] fingerprint(byte[] message) {
         byte[] out = longer(message, FINGERPRINT_BYTES);
         StunCodec.put(
@@ -102,18 +114,21 @@ public enum StunSeal {
         return out;
     }
 
-    /** Whether a message ends with a FINGERPRINT, right or wrong; who sends one expects one. */
+    /**
+     * Returns whether the message ends with a FINGERPRINT, valid or not. A sender that includes one expects one in the
+     * response.
+     */
     public static boolean hasFingerprint(byte[] message) {
         return message.length >= StunCodec.HEADER_BYTES + FINGERPRINT_BYTES
                 && Wire.u16(message, message.length - FINGERPRINT_BYTES) == StunAttribute.FINGERPRINT;
     }
 
-    /** Refuses a FINGERPRINT that is wrong or not the last attribute. */
+    /** Rejects a FINGERPRINT that is wrong or is not the last attribute. */
     static void requireFingerprint(byte[] message, int at) {
         if (at + FINGERPRINT_BYTES != message.length
                 || Wire.u16(message, at + 2) != 4
                 || Wire.u32(message, at + StunCodec.ATTRIBUTE_HEADER_BYTES) != checksum(message, at)) {
-            throw new IllegalArgumentException("the fingerprint does not belong to the message");
+            throw new IllegalArgumentException("the FINGERPRINT is wrong or is not the last attribute");
         }
     }
 

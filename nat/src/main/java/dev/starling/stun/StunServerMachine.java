@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells others where their datagrams come from (RFC 8489 §6.3), and answers from another address or port where they ask for it (RFC
- * 5780 §6). Its sockets, by number:
+ * A STUN server. It reports the source address of each request (RFC 8489 §6.3), and responds from another address or
+ * port on request (RFC 5780 §6). Its sockets are numbered as follows:
  *
  * <pre>
  *                    port   other port
@@ -28,17 +28,19 @@ import org.jspecify.annotations.Nullable;
  *   other address      2        3
  * </pre>
  *
- * <p>One, two or all four may be there. It remembers nobody but their rates. Whoever forges a source gets its victim no more than
- * {@link Config#bytesForOne} times what he sends: what does not fit is left out of an answer, the least wanted first.
+ * <p>The server may have one, two or all four sockets. Its only state per client is a rate limit. To limit
+ * amplification, a response is at most {@link Config#bytesForOne} times the size of its request; the least important
+ * attributes are omitted first.
  */
 public final class StunServerMachine implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
     /**
-     * The numbers of a server.
+     * The limits of a STUN server.
      *
-     * @param requestsPerSecond answered for each /24 or /64; four times as many at once
-     * @param requestsPerSecondInAll answered for all together; twice as many at once
-     * @param networks whose rates are remembered
-     * @param bytesForOne sent for each byte of a request, since a source can be forged (RFC 9000 §8.1 has the same 3)
+     * @param requestsPerSecond the rate limit for each /24 or /64; the burst size is four times as large
+     * @param requestsPerSecondInAll the total rate limit; the burst size is twice as large
+     * @param networks the maximum number of networks whose rates are tracked
+     * @param bytesForOne the maximum ratio of response size to request size, because sources can be spoofed; 3 as in
+     *     RFC 9000 §8.1
      */
     public record Config(int requestsPerSecond, int requestsPerSecondInAll, int networks, int bytesForOne) {
         public static final Config DEFAULT = new Config(100, 20_000, 4096, 3);
@@ -52,7 +54,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
     private static final int BAD_REQUEST = 400;
     private static final int UNKNOWN = 420;
 
-    /** Nobody is asked for a password here, and what ICE says to its partner may be said to a server. */
+    /** The accepted comprehension-required attributes. Credentials and ICE attributes are allowed but ignored. */
     private static final Set<Integer> KNOWN = Set.of(
             StunAttribute.CHANGE_REQUEST,
             StunAttribute.RESPONSE_PORT,
@@ -133,7 +135,8 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
     private void answer(
             int socket, Endpoint from, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
         int change = request.number(StunAttribute.CHANGE_REQUEST).orElse(0) & CHANGE_FLAGS;
-        // The flags 2 (port) and 4 (address) are the bits by which the numbers of the sockets differ, one place higher.
+        // The flags 2 (change port) and 4 (change address), shifted right by one, are the bits in which the socket
+        // numbers differ.
         int sender = socket ^ change >> 1;
         int port = request.port(StunAttribute.RESPONSE_PORT).orElse(from.port());
         List<StunAttribute> problem = problem(request, sockets[sender] != null, port);
@@ -149,7 +152,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
         send(sender, new Endpoint(from.ip(), port), answer, data, env);
     }
 
-    /** Why a request is refused; empty when it is not. */
+    /** Returns the error attributes for a request that must be rejected, or an empty list. */
     private static List<StunAttribute> problem(StunMessage request, boolean hasSender, int port) {
         List<Integer> unknown = new ArrayList<>(request.unknown(KNOWN));
         if (!hasSender) {
@@ -160,13 +163,13 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
         }
         boolean padded = request.value(StunAttribute.PADDING).isPresent();
         boolean elsewhere = request.value(StunAttribute.RESPONSE_PORT).isPresent();
-        // RFC 5780 §6.1: not both.
+        // RFC 5780 §6.1 forbids PADDING together with RESPONSE-PORT.
         return port == 0 || (padded && elsewhere)
                 ? List.of(StunAttribute.error(BAD_REQUEST, "Bad Request"))
                 : List.of();
     }
 
-    /** What is wanted most comes first. */
+    /** Returns the attributes of a success response, most important first. */
     private List<StunAttribute> inWords(int socket, int sender, Endpoint seen, Bytes transaction) {
         List<StunAttribute> all = new ArrayList<>(4);
         all.add(StunAttribute.xorAddress(StunAttribute.XOR_MAPPED_ADDRESS, seen, transaction));
@@ -184,7 +187,10 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
         return all;
     }
 
-    /** A socket that listens at all of a machine's addresses does not know its own. */
+    /**
+     * Adds a socket's address, unless the socket is missing or is bound to the wildcard address, where its own address
+     * is unknown.
+     */
     private static void add(List<StunAttribute> all, int type, @Nullable Endpoint own) {
         if (own != null && !own.ip().isAny()) {
             all.add(StunAttribute.address(type, own));
@@ -215,7 +221,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
                 socket, to, StunSeal.hasFingerprint(request) ? StunSeal.fingerprint(encoded) : encoded));
     }
 
-    /** Answers, refusals that were told, and what was dropped by reason. */
+    /** Returns the numbers of success responses, error responses, and dropped datagrams by reason. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> counters = new TreeMap<>();
         counters.put("answered", answered);

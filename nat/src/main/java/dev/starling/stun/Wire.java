@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.Optional;
 
-/** Numbers and addresses as STUN has them: big-endian. */
+/** Encodes and decodes the big-endian numbers and the addresses in STUN messages. */
 final class Wire {
     static final int COOKIE = 0x2112a442;
 
@@ -39,14 +39,21 @@ final class Wire {
         return Bytes.wrap(out);
     }
 
-    /** What XOR addresses are masked with: the cookie and the transaction, or the 16 bytes that an old client has in their place. */
+    /**
+     * Returns the mask for XOR-encoded addresses: the magic cookie followed by the transaction id, or an RFC 3489
+     * client's 16-byte id.
+     */
     static Bytes mask(Bytes transaction) {
         return transaction.length() == StunMessage.TRANSACTION_BYTES
                 ? Bytes.concat(u32(COOKIE), transaction)
                 : transaction;
     }
 
-    /** @param mask 16 bytes, or none */
+    /**
+     * Encodes an address.
+     *
+     * @param mask the 16-byte XOR mask, or empty for a plain address
+     */
     static Bytes address(Endpoint address, Bytes mask) {
         byte[] ip = address.ip().toArray();
         byte[] out = new byte[ADDRESS_AT + ip.length];

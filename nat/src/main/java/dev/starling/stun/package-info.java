@@ -1,6 +1,6 @@
 /**
- * STUN (RFC 8489) with NAT behaviour discovery (RFC 5780): a reflector tells us where our datagrams come from, and what the NAT on
- * the way does follows from what several of them say. See docs/protocol/stun.md.
+ * STUN (RFC 8489) with NAT behaviour discovery (RFC 5780). A reflector (a STUN server) reports the source address of
+ * our datagrams, and the responses of several reflectors reveal the behaviour of the NAT. See docs/protocol/stun.md.
  *
  * <pre>
  *   {@link dev.starling.stun.StunMessage} ── {@link dev.starling.stun.StunCodec}, {@link dev.starling.stun.StunSeal} ── bytes
@@ -9,8 +9,8 @@
  *                     ◄── XOR-MAPPED-ADDRESS ──
  * </pre>
  *
- * <p>Left out: STUN over TCP and TLS, authentication of Binding requests, ALTERNATE-SERVER, answers with PADDING. Attributes are
- * general, so that TURN and ICE can use this codec.
+ * <p>STUN over TCP and TLS, authentication of Binding requests, ALTERNATE-SERVER and responses with PADDING are not
+ * implemented. Attributes are generic, so that TURN and ICE can use this codec.
  */
 @NullMarked
 package dev.starling.stun;

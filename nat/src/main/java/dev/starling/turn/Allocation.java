@@ -7,7 +7,7 @@ import dev.starling.tables.ExpiringMap;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An address that is lent to a client, and whom it talks to from there (RFC 8656 §5). */
+/** A TURN allocation: a client's relayed transport address with its permissions and channel bindings (RFC 8656 §5). */
 final class Allocation {
     private static final long SECOND = 1_000_000_000L;
     private static final long PERMISSION_NS = 300 * SECOND;
@@ -15,15 +15,15 @@ final class Allocation {
 
     final Client client;
     final Gate.User user;
-    /** Of the request that made it, which may be repeated. */
+    /** The transaction id of the Allocate request, by which retransmissions are recognized. */
     final Bytes transaction;
-    /** The number of the socket that is lent. */
+    /** The number of the relay socket. */
     final int socket;
-    /** What others see. */
+    /** The relayed transport address. */
     final Endpoint relayed;
-    /** When it was lent, in milliseconds since 1970. */
+    /** The creation time, in milliseconds since 1970. */
     long sinceMs;
-    /** For the next port, where that was asked for. */
+    /** The reservation token for the next port, if one was requested. */
     Optional<Bytes> token = Optional.empty();
 
     private final int peersMax;
@@ -47,7 +47,7 @@ final class Allocation {
         return permitted.contains(peer, nowNs);
     }
 
-    /** Lets datagrams of an address in, and ours out to it; false where there are too many. */
+    /** Installs or refreshes a permission for an IP address. Returns false if there are too many permissions. */
     boolean permit(IpAddress peer, long nowNs) {
         permitted.expire(nowNs);
         if (!permitted.contains(peer, nowNs) && permitted.size() >= peersMax) {
@@ -57,14 +57,17 @@ final class Allocation {
         return true;
     }
 
-    /** Whether a number and a peer can belong together: neither belongs to another one now (§12.2). */
+    /**
+     * Returns whether the channel can be bound to the peer, which requires that neither is bound to anything else
+     * (§12.2).
+     */
     boolean fit(int channel, Endpoint peer, long nowNs) {
         Endpoint before = peers.get(channel, nowNs);
         Integer number = channels.get(peer, nowNs);
         return (before == null || before.equals(peer)) && (number == null || number == channel);
     }
 
-    /** Gives a peer a number, or goes on with it; false where there are too many. */
+    /** Creates or refreshes a channel binding. Returns false if there are too many bindings or permissions. */
     boolean bind(int channel, Endpoint peer, long nowNs) {
         peers.expire(nowNs);
         channels.expire(nowNs);

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A client's channels to its peers. They are renewed as long as they are used, since a server forgets whom a client may talk to. */
+/**
+ * The channel bindings of a TURN client. They are refreshed as long as they are in use, because the server's
+ * permissions expire.
+ */
 final class Channels {
-    /** To one peer. What is to be sent waits until the server has agreed. */
+    /** The channel to one peer. Outgoing data is queued until the server has confirmed the binding. */
     static final class Channel {
         private static final int WAITING_MAX = 64;
 
@@ -35,14 +38,14 @@ final class Channels {
             return open;
         }
 
-        /** As UDP does, what is too much is lost. */
+        /** Queues a datagram. If the queue is full, the datagram is dropped, as UDP permits. */
         void keep(byte[] data) {
             if (waiting.size() < WAITING_MAX) {
                 waiting.add(data);
             }
         }
 
-        /** Returns what has waited. */
+        /** Marks the binding as confirmed, and returns the queued datagrams. */
         List<byte[]> open(long nowNs) {
             open = true;
             renewNs = nowNs + RENEW_NS;
@@ -52,10 +55,13 @@ final class Channels {
         }
     }
 
-    /** A permission lives for 300 s (RFC 8656 §9). */
+    /** The refresh interval. A permission lasts for 300 s (RFC 8656 §9). */
     private static final long RENEW_NS = 240_000_000_000L;
 
-    /** A server keeps a binding for ten minutes, and number and peer stay together for five more (RFC 8656 §12). */
+    /**
+     * The time for which an unused channel number is not reassigned. A binding lasts for ten minutes, and the number
+     * stays tied to its peer for five more (RFC 8656 §12).
+     */
     private static final long RESTS_NS = 900_000_000_000L;
 
     private static final int PEERS_MAX = 1024;
@@ -63,7 +69,7 @@ final class Channels {
 
     private final Map<Endpoint, Channel> byPeer = new LinkedHashMap<>();
     private final Map<Integer, Channel> byNumber = new HashMap<>();
-    /** The numbers of channels that have ended here; there is room for all. */
+    /** The numbers of recently removed channels, by peer. The map has room for all channel numbers. */
     private final ExpiringMap<Endpoint, Integer> resting = new ExpiringMap<>(NUMBERS);
 
     private final BitSet taken = new BitSet();
@@ -88,7 +94,10 @@ final class Channels {
         return byPeer.keySet().stream().anyMatch(peer -> peer.ip().equals(ip));
     }
 
-    /** With the number that this peer had of late, or one that no other had; null where there are too many. */
+    /**
+     * Adds a channel with the peer's recent number, or else with an unused one. Returns null if there are too many
+     * channels.
+     */
     @Nullable
     Channel add(Endpoint peer, long nowNs) {
         resting.expire(nowNs).forEach(left -> taken.clear(left.value() - Turn.CHANNEL_MIN));
@@ -115,7 +124,10 @@ final class Channels {
         }
     }
 
-    /** Whose channels are to be renewed now; those that nobody has used since the last time end. */
+    /**
+     * Returns the peers whose channels are due for a refresh, and removes the channels that have been idle for two
+     * refresh intervals.
+     */
     List<Endpoint> due(long nowNs) {
         List<Endpoint> due = new ArrayList<>(0);
         for (Channel channel : List.copyOf(byPeer.values())) {

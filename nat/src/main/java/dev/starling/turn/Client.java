@@ -3,9 +3,9 @@ package dev.starling.turn;
 import dev.starling.core.Endpoint;
 
 /**
- * The way on which somebody talks to a server; it has at most one allocation (RFC 8656 calls it a 5-tuple).
+ * The 5-tuple of a TURN client (RFC 8656), which has at most one allocation.
  *
- * @param socket ours, by number
- * @param at where the client's datagrams come from
+ * @param socket the number of the server's socket
+ * @param at the client's source endpoint
  */
 record Client(int socket, Endpoint at) {}

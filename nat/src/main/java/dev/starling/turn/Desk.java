@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lends addresses to those who have proven who they are: the requests of RFC 8656, from §7 to §12. */
+/**
+ * Handles the authenticated TURN requests Allocate, Refresh, CreatePermission and ChannelBind (RFC 8656 §7 to §12), and
+ * owns the allocations.
+ */
 final class Desk {
     private static final long SECOND = 1_000_000_000L;
     private static final int SECONDS_DEFAULT = 600;
@@ -25,7 +28,7 @@ final class Desk {
     private static final int FAMILY_4 = 1;
     private static final int FAMILY_6 = 2;
 
-    /** Beside those that may be passed over. */
+    /** The supported comprehension-required attributes. */
     private static final Set<Integer> KNOWN = Set.of(
             StunAttribute.USERNAME,
             StunAttribute.REALM,
@@ -44,14 +47,18 @@ final class Desk {
     private final RelaySockets sockets = new RelaySockets();
     private final ExpiringMap<Client, Allocation> byClient;
     private final Map<Integer, Allocation> bySocket = new HashMap<>();
-    /** Whose sockets are being opened, by the transaction that wants them. */
+    /** The clients whose relay sockets are being opened, with the transaction id of each Allocate request. */
     private final Map<Client, Bytes> opening = new HashMap<>();
-    /** The second sockets of pairs, by the tokens that get them. */
+    /** The reserved second sockets of port pairs, by reservation token. */
     private final ExpiringMap<Bytes, Reserved> reserved;
 
     private final Map<Gate.User, Integer> held = new HashMap<>();
 
-    /** @param user for whom it counts until somebody takes it */
+    /**
+     * A reserved socket.
+     *
+     * @param user the user whose quota it counts against until it is claimed
+     */
     private record Reserved(RelaySockets.Lot lot, Gate.User user) {}
 
     Desk(TurnLimits limits, Peers peers) {
@@ -75,7 +82,7 @@ final class Desk {
         return bySocket.size();
     }
 
-    /** Answers a request; false where it was refused. */
+    /** Responds to a request. Returns false if the response was an error. */
     boolean answer(Reply reply, Gate.User user, Env<? super DatagramOutput<Void>> env) {
         StunMessage request = reply.request();
         List<Integer> unknown = request.unknown(KNOWN);
@@ -114,7 +121,7 @@ final class Desk {
         }
         Bytes before = opening.get(reply.client());
         if (before != null) {
-            // Asked again while the socket is being opened: the answer is on its way.
+            // A retransmission while the socket is being opened needs no response, because one will follow.
             return before.equals(request.transaction()) || refused(reply, env, 437, "Allocation Mismatch");
         }
         Optional<Integer> transport = request.number(StunAttribute.REQUESTED_TRANSPORT);
@@ -145,7 +152,7 @@ final class Desk {
             letGo(kept.user(), 1);
             return lend(reply, user, kept.lot(), env);
         }
-        // Each may take two.
+        // Each pending request, including this one, may need two sockets.
         if (bySocket.size() + reserved.size() + 2 * opening.size() + 2 > limits.allocations()) {
             return full(reply, env);
         }
@@ -155,7 +162,10 @@ final class Desk {
         return true;
     }
 
-    /** Only IPv6 can be asked for in addition, and with no other wish for the address (§7.2, steps 5 to 9). */
+    /**
+     * Returns whether ADDITIONAL-ADDRESS-FAMILY is invalid. It may only request IPv6, and not together with other
+     * address options (§7.2, steps 5 to 9).
+     */
     private static boolean isWrongSecondFamily(StunMessage request) {
         return request.value(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).isPresent()
                 && (request.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).orElse(0) >>> 24 != FAMILY_6
@@ -164,7 +174,7 @@ final class Desk {
                         || port(request.value(StunAttribute.EVEN_PORT)) == RelaySockets.Port.PAIR);
     }
 
-    /** What becomes of the sockets that a client waits for. */
+    /** Completes an Allocate request once its sockets have been opened or have failed. */
     private final class Opening implements RelaySockets.Answer {
         private final Reply reply;
         private final Gate.User user;
@@ -244,7 +254,7 @@ final class Desk {
         all.add(StunAttribute.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS, made.relayed, transaction));
         all.add(StunAttribute.number(StunAttribute.LIFETIME, seconds));
         if (reply.request().value(StunAttribute.ADDITIONAL_ADDRESS_FAMILY).isPresent()) {
-            // The family that is missing, and 440 as its class and number (§18.12).
+            // The attribute holds the unavailable family, and error 440 as class and number (§18.12).
             int missing = made.relayed.ip().v4() ? FAMILY_6 : FAMILY_4;
             all.add(StunAttribute.number(StunAttribute.ADDRESS_ERROR_CODE, missing << 24 | 4 << 8 | 40));
         }
@@ -269,7 +279,7 @@ final class Desk {
         return done(reply, env, StunAttribute.number(StunAttribute.LIFETIME, seconds));
     }
 
-    /** What is asked for, at least the usual (§7.2), at most what is allowed. */
+    /** Returns the lifetime to grant: the requested one, raised to the default (§7.2) and capped at the limit. */
     private int seconds(Reply reply) {
         long asked = Integer.toUnsignedLong(
                 reply.request().number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
@@ -353,7 +363,7 @@ final class Desk {
         }
     }
 
-    /** Takes back what nobody has asked to keep. */
+    /** Removes the expired allocations and port reservations. */
     void expire(Env<? super DatagramOutput<Void>> env) {
         byClient.expire(env.nowNs()).forEach(left -> end(left.value(), env));
         reserved.expire(env.nowNs()).forEach(left -> {

@@ -10,26 +10,26 @@ import dev.starling.stun.StunSeal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out who asks (RFC 8489 §9.2.4). */
+/** Authenticates TURN requests with the long-term credential mechanism (RFC 8489 §9.2.4). */
 final class Gate {
-    /** What came of it. */
+    /** The result of an authentication. */
     sealed interface Verdict {}
 
     /**
-     * Somebody who knows a password, and has been reached where he says he is.
+     * The client knows a password, and its nonce proves that it receives datagrams at its source address.
      *
-     * @param key what he signs with
+     * @param key the client's message integrity key
      */
     record Known(User user, Bytes key) implements Verdict {}
 
     /**
-     * Somebody who has to ask again.
+     * The request is rejected, and the client has to send a new one.
      *
-     * @param challenge whether he is told what to sign
+     * @param challenge whether the error response includes a realm and a nonce
      */
     record Refused(int code, String reason, boolean challenge) implements Verdict {}
 
-    /** Whom limits are for. */
+    /** The unit that quotas apply to: an account at one IP address. */
     record User(String account, IpAddress from) {}
 
     private static final int BAD_REQUEST = 400;
@@ -41,7 +41,12 @@ final class Gate {
         this.users = users;
     }
 
-    /** @param lent what the asker has already: credentials that were good when it was lent stay good for it */
+    /**
+     * Authenticates a request.
+     *
+     * @param lent the client's existing allocation, or null. Credentials that were valid when it was created remain
+     *     valid for it
+     */
     Verdict check(StunMessage request, byte[] data, Endpoint from, @Nullable Allocation lent, Env<?> env) {
         if (!StunSeal.of(data).isOn(data)) {
             return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
@@ -63,7 +68,7 @@ final class Gate {
         return new Known(new User(TurnUsers.account(name.get()), from.ip()), key.get());
     }
 
-    /** What a stranger needs to know to ask again. */
+    /** Returns the REALM and NONCE attributes that an unauthenticated client needs for its next request. */
     StunAttribute[] challenge(Endpoint from, Env<?> env) {
         return new StunAttribute[] {
             StunAttribute.text(StunAttribute.REALM, users.realm()),

@@ -9,8 +9,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server gives to whoever asks, and wants to see again in what he signs: who shows it has been reached at the address from which
- * he writes. Nothing is remembered: a nonce is the time and a seal on time and address. Good for ten to twenty minutes.
+ * Issues and verifies stateless nonces. A client that returns one proves that it receives datagrams at its source
+ * address. A nonce consists of a time slot and a MAC over that slot and the address, and is valid for ten to twenty
+ * minutes.
  */
 final class Nonces {
     private static final long SLOT_NS = 600_000_000_000L;

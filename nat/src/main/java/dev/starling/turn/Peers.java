@@ -8,8 +8,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Whom clients may talk to by way of a server: nobody gets into its own network or machine. At its own address only the ports count that
- * it has lent, so that two of its clients find each other; at its other addresses none.
+ * Decides which peers the clients of a TURN server may exchange data with, so that they cannot reach the server's own
+ * network or machine. At the relay address, only allocated ports are allowed, which lets two clients reach each other.
+ * The machine's other addresses are forbidden.
  */
 final class Peers {
     private IpAddress own;
@@ -19,6 +20,8 @@ final class Peers {
     private final BitSet lent = new BitSet();
 
     /**
+     * Creates the filter.
+     *
      * @param own the IP address of relayed transport addresses; {@link IpAddress#ANY} for that of the first socket
      * @param local the addresses of the machine
      */
@@ -47,8 +50,9 @@ final class Peers {
     }
 
     /**
-     * A server in a private network serves that one too, and one on loopback its machine. What is on the link alone is served by none,
-     * as by coturn: a rented machine has its provider's services there.
+     * Returns whether a peer address is allowed. A server in a private network also serves private addresses, and a
+     * server on loopback also serves its own machine. As in coturn, link-local addresses are forbidden, unless the
+     * server itself has one, because cloud providers run their metadata services there.
      */
     boolean mayBe(IpAddress named) {
         IpAddress peer = named.leadsTo();
@@ -61,7 +65,7 @@ final class Peers {
                 && (!peer.isPrivate() || own.isPrivate() || own.isLoopback());
     }
 
-    /** 169.254/16 or fe80::/10. */
+    /** Tests for 169.254/16 or fe80::/10. */
     private static boolean isLinkLocal(IpAddress ip) {
         byte[] bytes = ip.toArray();
         int first = (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);

@@ -9,39 +9,39 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The sockets that are lent. Some clients want an even port, and the next one, too (RFC 8656 §7.2, EVEN-PORT: RTP and RTCP); those
- * are looked for among what the system gives.
+ * Opens and closes the relay sockets. Some clients request an even port, and optionally the next one (RFC 8656 §7.2,
+ * EVEN-PORT, for RTP and RTCP). Such ports are found by retrying with the ports that the operating system assigns.
  */
 final class RelaySockets {
-    /** Those before are the server's own. */
+    /** The number of the first relay socket. Lower numbers are the server's listening sockets. */
     static final int FIRST = 4;
 
     private static final int TRIES = 8;
     private static final int NONE = -1;
 
-    /** Which ports are wanted. */
+    /** The kind of port that is requested. */
     enum Port {
         ANY,
         EVEN,
-        /** An even one and the next. */
+        /** An even port and the next one. */
         PAIR
     }
 
-    /** One or two sockets. */
+    /** One relay socket, or a pair of them. */
     record Lot(int socket, Endpoint at, int next) {
         boolean isPair() {
             return next != NONE;
         }
     }
 
-    /** Told once, in a later input. */
+    /** The callback for a socket request. One of its methods is called once, during a later input. */
     interface Answer {
         void found(Lot lot, Env<? super DatagramOutput<Void>> env);
 
         void none(Env<? super DatagramOutput<Void>> env);
     }
 
-    /** A search for sockets; {@code first} is the even one of a pair whose second is being opened. */
+    /** A socket request in progress. {@code first} is the even socket of a pair whose second socket is being opened. */
     private record Search(Port port, int triesLeft, int first, Endpoint at, Answer answer) {}
 
     private final BitSet taken = new BitSet();
@@ -84,7 +84,8 @@ final class RelaySockets {
     void failed(int socket, Env<? super DatagramOutput<Void>> env) {
         Search search = searches.remove(socket);
         if (search == null) {
-            // It was open: its number stays with whoever has it, or another client would get what is meant for him.
+            // The socket was already open. Its number stays reserved for its owner, or another client would receive the
+            // owner's datagrams.
             broken.set(socket, taken.get(socket));
             return;
         }
@@ -107,7 +108,7 @@ final class RelaySockets {
         }
     }
 
-    /** Whether it has failed since it was opened. */
+    /** Returns whether the socket has failed since it was opened. */
     boolean isBroken(int socket) {
         return broken.get(socket);
     }

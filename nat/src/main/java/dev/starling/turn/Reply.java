@@ -12,11 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one request is answered: on the way on which it came, signed where the client is known, with a fingerprint where it has one.
- * Whoever is not known may have forged his address and gets no more than three times what he sent.
+ * Sends the response to one request, on the 5-tuple on which the request arrived. The response has MESSAGE-INTEGRITY if
+ * the client is authenticated, and FINGERPRINT if the request has it. An unauthenticated client may have spoofed its
+ * address, so it receives at most three times the size of its request.
  *
- * @param data the request as it came
- * @param key of a client that has proven who and where it is; null for others
+ * @param data the request as it was received
+ * @param key the integrity key of an authenticated client, or null
  */
 record Reply(
         Client client,
@@ -29,7 +30,9 @@ record Reply(
         send(env, StunMessage.Type.SUCCESS, attributes);
     }
 
-    /** False where even a refusal would be too long for its asker. */
+    /**
+     * Sends an error response. Returns false if it would exceed the amplification limit even without a reason phrase.
+     */
     boolean refuse(Env<? super DatagramOutput<Void>> env, int code, String reason, StunAttribute... more) {
         return refuse(env, StunAttribute.error(code, reason), more) || refuse(env, StunAttribute.error(code, ""), more);
     }

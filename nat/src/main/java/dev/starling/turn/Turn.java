@@ -7,7 +7,10 @@ import dev.starling.stun.StunMessage;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The words of RFC 8656 that both sides use: methods, errors, and the frames of channels. */
+/**
+ * The parts of the TURN wire format that client and server share (RFC 8656): methods, error codes and ChannelData
+ * messages.
+ */
 final class Turn {
     static final int ALLOCATE = 3;
     static final int REFRESH = 4;
@@ -16,7 +19,7 @@ final class Turn {
     static final int CREATE_PERMISSION = 8;
     static final int CHANNEL_BIND = 9;
 
-    /** REQUESTED-TRANSPORT of UDP, in its highest byte. */
+    /** The REQUESTED-TRANSPORT value for UDP, which has the protocol number in its highest byte. */
     static final int UDP = 17 << 24;
 
     static final int UNAUTHORIZED = 401;
@@ -25,12 +28,15 @@ final class Turn {
 
     static final int CHANNEL_MIN = 0x4000;
     static final int CHANNEL_MAX = 0x4fff;
-    /** Clients of RFC 5766 have more, coturn's among them. */
+    /** The highest channel number that RFC 5766 clients use, including coturn's. */
     static final int OLD_CHANNEL_MAX = 0x7ffe;
 
     static final int CHANNEL_HEADER_BYTES = 4;
 
-    /** An indication with more than this that has to be understood is dropped (RFC 8489 §6.3.2); DONT-FRAGMENT is such a one here. */
+    /**
+     * The comprehension-required attributes that are supported in indications. An indication with any other, such as
+     * DONT-FRAGMENT, is dropped (RFC 8489 §6.3.2).
+     */
     static final Set<Integer> OF_INDICATIONS = Set.of(
             StunAttribute.XOR_PEER_ADDRESS,
             StunAttribute.DATA,
@@ -46,7 +52,10 @@ final class Turn {
         return Bytes.wrap(id);
     }
 
-    /** Whether a datagram is a frame of a channel: number, length, content; over UDP with or without padding (RFC 8656 §12.4). */
+    /**
+     * Returns whether a datagram is a ChannelData message: channel number, length and data. Over UDP, padding is
+     * optional (RFC 8656 §12.4).
+     */
     static boolean isChannelData(byte[] datagram) {
         return datagram.length >= CHANNEL_HEADER_BYTES
                 && (datagram[0] & 0xc0) == 0x40
@@ -57,7 +66,7 @@ final class Turn {
         return u16(channelData, 0);
     }
 
-    /** What a frame carries. */
+    /** Returns the application data of a ChannelData message. */
     static byte[] content(byte[] channelData) {
         byte[] content = new byte[u16(channelData, 2)];
         System.arraycopy(channelData, CHANNEL_HEADER_BYTES, content, 0, content.length);
@@ -74,12 +83,14 @@ final class Turn {
         return out;
     }
 
-    /** Whether a datagram is STUN that is not only about where it comes from. */
+    /** Returns whether a datagram is a STUN message with a method other than Binding. */
     static boolean isTurn(byte[] datagram) {
         return StunCodec.isStun(datagram) && (u16(datagram, 0) & 0x3eef) != StunMessage.BINDING;
     }
 
-    /** Whether a datagram is one that a client sends to keep a NAT open; it wants nothing. */
+    /**
+     * Returns whether a datagram is a Binding indication, which clients send as a NAT keep-alive. It needs no response.
+     */
     static boolean isGreeting(byte[] datagram) {
         return StunCodec.isStun(datagram) && u16(datagram, 0) == (0x10 | StunMessage.BINDING);
     }

@@ -19,48 +19,51 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Borrows an address from a TURN server as soon as its first socket is open, keeps it, and talks to others from there, each by a channel
- * of its own.
+ * A TURN client. It requests an allocation as soon as its first socket is open, refreshes it, and exchanges data with
+ * each peer over a channel.
  */
 public final class TurnClientMachine
         implements Machine<DatagramInput<TurnClientMachine.Command>, DatagramOutput<TurnClientMachine.Event>> {
-    /** What an application wants. */
+    /** A command from the application. */
     public sealed interface Command {
-        /** Sends a datagram from the borrowed address; the first ones wait for the server's leave. */
+        /**
+         * Sends a datagram from the relayed address. The first datagrams to a peer are queued until the server has
+         * bound the channel.
+         */
         record Send(Endpoint to, byte[] data) implements Command {}
 
-        /** Lets somebody send to the borrowed address before we have sent anything to him. */
+        /** Permits a peer to send to the relayed address before we have sent anything to it. */
         record Allow(Endpoint peer) implements Command {}
 
-        /** Gives the address back. */
+        /** Deletes the allocation. */
         record Leave() implements Command {}
     }
 
-    /** What a client has to tell. */
+    /** An event from the client. */
     public sealed interface Event {
         /**
-         * The address is ours.
+         * The allocation has succeeded.
          *
-         * @param relayed where others reach us
-         * @param seen where the server sees us
+         * @param relayed the relayed transport address, at which peers reach us
+         * @param seen our address as the server observes it
          */
         record Borrowed(Endpoint relayed, Endpoint seen) implements Event {}
 
-        /** Somebody has sent this to the borrowed address. */
+        /** A peer has sent a datagram to the relayed address. */
         record Came(Endpoint from, byte[] data) implements Event {}
 
-        /** The server does not carry anything to this peer; what waited for it is lost. */
+        /** The channel to this peer could not be bound. Its queued datagrams are lost. */
         record Refused(Endpoint peer, int code, String reason) implements Event {}
 
         /**
-         * There is no address, or not any more.
+         * The allocation has failed or ended.
          *
-         * @param code of the server, 300…699; 0 for another reason
+         * @param code the server's error code from 300 to 699, or 0 for any other cause
          */
         record Ended(int code, String reason) implements Event {}
     }
 
-    /** What a request is for. */
+    /** The purpose of a request. */
     private sealed interface Wish {
         record Allocate(int tries) implements Wish {}
 
@@ -70,13 +73,16 @@ public final class TurnClientMachine
     }
 
     private static final long SECOND = 1_000_000_000L;
-    private static final String UNSIGNED = "the server's answer is not signed with the password";
+    private static final String UNSIGNED = "the server's response is not signed with the password";
     private static final int TRIES = 3;
     private static final int SECONDS_DEFAULT = 600;
-    /** A NAT forgets who is silent for longer (RFC 8445 §11). */
+    /** The keep-alive interval. A NAT may drop a mapping that is idle for longer (RFC 8445 §11). */
     private static final long SILENCE_NS = 15 * SECOND;
 
-    /** Before an allocation ends: time for all that {@link StunPatience#STANDARD} sends. */
+    /**
+     * The time before its expiry at which an allocation is refreshed. It covers all retransmissions of
+     * {@link StunPatience#STANDARD}.
+     */
     private static final int EARLIER_SECONDS = 60;
 
     private final Endpoint server;
@@ -89,13 +95,17 @@ public final class TurnClientMachine
     private @Nullable Bytes key;
     private long refreshNs = Env.NEVER;
     private long greetNs = Env.NEVER;
-    /** Whether all answers since the last good one were not signed. */
+    /** Whether a response has failed the integrity check since the last valid one. */
     private boolean unsigned;
 
     private boolean borrowed;
     private boolean over;
 
-    /** @param server where a TURN server listens for UDP */
+    /**
+     * Creates a client.
+     *
+     * @param server the UDP endpoint of the TURN server
+     */
     public TurnClientMachine(Endpoint server, String user, String password) {
         this.server = server;
         this.user = user;
@@ -131,12 +141,15 @@ public final class TurnClientMachine
                 if (borrowed) {
                     ask(new Wish.Refresh(0, 0), env);
                 }
-                end(0, "given back", env);
+                end(0, "the allocation was released", env);
             }
         }
     }
 
-    /** The way to a peer, asked for when it is new; null where there can be no more. */
+    /**
+     * Returns the channel to a peer, and requests its binding if it is new. Returns null if there are too many
+     * channels.
+     */
     private Channels.@Nullable Channel channel(Endpoint peer, Env<? super DatagramOutput<Event>> env) {
         Channels.Channel present = channels.of(peer);
         if (present != null) {
@@ -176,7 +189,7 @@ public final class TurnClientMachine
         }
         StunMessage message = answer.message();
         if (over) {
-            // The server keeps what was given back under a nonce that is stale.
+            // The server does not delete the allocation if the request had a stale nonce, so the request is repeated.
             if (answer.name() instanceof Wish.Refresh(int tries, int seconds) && seconds == 0) {
                 asksAgain(answer.name(), message, env);
             }
@@ -192,7 +205,7 @@ public final class TurnClientMachine
         }
     }
 
-    /** Only what asks for a password or a nonce cannot be. */
+    /** Verifies a response's integrity. Only the challenges for credentials or a new nonce are exempt. */
     private boolean isSigned(StunMessage answer, byte[] data) {
         Bytes signed = key;
         int code = answer.type() == StunMessage.Type.ERROR
@@ -210,13 +223,13 @@ public final class TurnClientMachine
         return StunCodec.isStun(data) && (data[0] & 1) == 0 && (data[1] & 0x10) != 0;
     }
 
-    /** From a peer that the server lets in although its channel has not been answered yet. */
+    /** Handles a Data indication, which arrives from a permitted peer whose channel binding is not yet confirmed. */
     private void indication(byte[] data, Env<? super DatagramOutput<Event>> env) {
         try {
             StunMessage message = StunCodec.decode(data);
             Optional<Endpoint> peer = message.xorAddress(StunAttribute.XOR_PEER_ADDRESS);
             Optional<Bytes> content = message.value(StunAttribute.DATA);
-            // RFC 8656 §11.4: not from somebody whom we have not named, whatever the server lets in.
+            // RFC 8656 §11.4: data from a peer that we have not permitted is dropped, even if the server relays it.
             boolean named = peer.filter(at -> channels.hasAnyAt(at.ip())).isPresent();
             if (message.method() == Turn.DATA
                     && named
@@ -225,7 +238,7 @@ public final class TurnClientMachine
                 tell(new Event.Came(peer.get(), content.get().toArray()), env);
             }
         } catch (IllegalArgumentException malformed) {
-            // As if it had been lost on its way.
+            // The indication is treated as lost.
         }
     }
 
@@ -234,7 +247,7 @@ public final class TurnClientMachine
             case Wish.Allocate allocate -> {
                 Optional<Endpoint> relayed = answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS);
                 if (relayed.isEmpty()) {
-                    end(0, "the server lends an address and does not say which", env);
+                    end(0, "the server's Allocate response contains no relayed address", env);
                     return;
                 }
                 borrowed = true;
@@ -253,14 +266,14 @@ public final class TurnClientMachine
         }
     }
 
-    /** Keeps what is borrowed. */
+    /** Schedules the refresh of the allocation. */
     private void again(StunMessage answer, Env<?> env) {
         long seconds =
                 Integer.toUnsignedLong(answer.number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
         refreshNs = env.nowNs() + Math.max(1, Math.max(seconds / 2, seconds - EARLIER_SECONDS)) * SECOND;
     }
 
-    /** Where the answer only wants another nonce. */
+    /** Repeats the request if the response is only a challenge with a new nonce, and returns whether it did. */
     private boolean asksAgain(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
         int code = answer.failure().map(StunMessage.Failure::code).orElse(0);
         boolean stale = code == Turn.STALE_NONCE || (code == Turn.UNAUTHORIZED && key == null);
@@ -374,7 +387,7 @@ public final class TurnClientMachine
         return Math.min(questions.nextNs(), Math.min(Math.min(refreshNs, greetNs), channels.nextNs()));
     }
 
-    /** What was dropped, by reason. */
+    /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
         return questions.counters();
     }

@@ -1,18 +1,20 @@
 package dev.starling.turn;
 
 /**
- * What a server lends. A user is a name at one address, so that people who share a password do not share their limits.
+ * The limits of a TURN server. A user is an account at one IP address, so that people who share a password do not share
+ * a quota.
  *
- * @param allocations at once, each with a socket
- * @param ofUser of these for one user; an office behind one address may be one
- * @param peers whom one allocation talks to at once
- * @param bytesPerSecond carried for one user, both ways together; as much as in a second at once, the rest is dropped
- * @param secondsMax how long an allocation may be asked for
- * @param requestsPerSecond answered for each /24 or /64; four times as many at once
+ * @param allocations the maximum number of concurrent allocations, each of which has a socket
+ * @param ofUser the maximum number of allocations per user; a whole office behind one address may count as one user
+ * @param peers the maximum number of peers per allocation
+ * @param bytesPerSecond the rate limit per user for both directions together. The burst size is one second's worth, and
+ *     excess data is dropped
+ * @param secondsMax the maximum lifetime of an allocation
+ * @param requestsPerSecond the request rate limit for each /24 or /64; the burst size is four times as large
  */
 public record TurnLimits(
         int allocations, int ofUser, int peers, long bytesPerSecond, int secondsMax, int requestsPerSecond) {
-    /** A thousand sockets. */
+    /** The default limits, which allow a thousand allocations. */
     public static final TurnLimits DEFAULT = new TurnLimits(1000, 128, 256, 1L << 20, 3600, 100);
 
     public TurnLimits {
@@ -22,11 +24,11 @@ public record TurnLimits(
                 || bytesPerSecond < 1
                 || secondsMax < 1
                 || requestsPerSecond < 1) {
-            throw new IllegalArgumentException("every limit of a TURN server is at least 1");
+            throw new IllegalArgumentException("every limit of a TURN server must be at least 1");
         }
     }
 
-    /** The same with another rate. */
+    /** Returns a copy with the given rate limit per user. */
     public TurnLimits bytesPerSecond(long value) {
         return new TurnLimits(allocations, ofUser, peers, value, secondsMax, requestsPerSecond);
     }

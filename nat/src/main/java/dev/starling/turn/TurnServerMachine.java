@@ -22,26 +22,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Lends addresses to people with a password, and carries datagrams between them and those whom they have named (RFC 8656); whoever only
- * asks where his datagrams come from is answered by a {@link StunServerMachine}, whose four sockets these are. Further ones are opened
- * as they are lent.
+ * A TURN server (RFC 8656). It creates allocations for authenticated clients, and relays datagrams between them and
+ * their permitted peers. Binding requests are passed to a {@link StunServerMachine}, with which it shares the first
+ * four sockets. A further socket is opened for each allocation.
  */
 public final class TurnServerMachine implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
-    /** Why something was not carried or not answered. */
+    /** The reason why a datagram was not relayed or got no response. */
     private enum Dropped {
-        /** Not TURN, or nothing that a client says. */
+        /** The datagram is not a valid TURN message from a client. */
         MALFORMED,
-        /** The sender's network asks too often. */
+        /** The sender's network exceeded the request rate limit. */
         RATE,
-        /** Nothing is lent to whoever sends this. */
+        /** The sender or the relay socket has no allocation. */
         NO_ALLOCATION,
-        /** The client has not named this peer, or not of late. */
+        /** The allocation has no current permission or channel for this peer. */
         NO_PERMISSION,
-        /** The user has used up what is carried in a second. */
+        /** The user exceeded the data rate limit. */
         USER_RATE,
-        /** With what says whose it is, it would fit into no datagram. */
+        /** The data would not fit into a datagram together with the TURN header. */
         TOO_LONG,
-        /** A refusal would have been more than three times as long as the request. */
+        /** The error response would have been more than three times as large as the request. */
         TOO_SHORT;
 
         String code() {
@@ -52,7 +52,10 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private static final int USERS = 4096;
     private static final int DATAGRAM_BYTES_MAX = 65_536;
 
-    /** What UDP carries over IPv4, less a Data indication's head with an address of IPv6 and the most padding. */
+    /**
+     * The maximum UDP payload over IPv4, less the overhead of a Data indication with an IPv6 address and maximum
+     * padding.
+     */
     private static final int CONTENT_BYTES_MAX = 65_507 - 51;
 
     private final StunServerMachine stun = new StunServerMachine(StunServerMachine.Config.DEFAULT);
@@ -68,17 +71,18 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private long toClients;
 
     /**
-     * A server that lends nothing yet.
+     * Creates a server without allocations.
      *
-     * @param own the address by which others reach what is lent, where a router maps it to that of the first socket; otherwise {@link
-     *     IpAddress#ANY}
+     * @param own the public address of the relay sockets if a NAT maps it to the first socket's address; otherwise
+     *     {@link IpAddress#ANY}
      */
     public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own) {
         this(users, limits, own, List.of());
     }
 
     /**
-     * A server that also refuses to relay to the other addresses of its machine, which it cannot learn from a wildcard socket.
+     * Creates a server that also refuses to relay to the other addresses of its machine, which it cannot learn from a
+     * wildcard socket.
      *
      * @param local all addresses of the machine
      */
@@ -242,7 +246,10 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         return desk.nextNs();
     }
 
-    /** What is lent now, requests, datagrams carried both ways, what was dropped by reason, and those of the STUN server. */
+    /**
+     * Returns the counters: current allocations, responses, datagrams relayed in each direction, drops by reason, and
+     * those of the STUN server.
+     */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> counters = new TreeMap<>(stun.counters());
         counters.put("turn.allocations", (long) desk.size());

@@ -10,9 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may use a server: people with a password, and whoever was given credentials for some time by somebody who knows the server's
- * secret. The latter are what servers of web pages hand out (coturn's {@code use-auth-secret}): the name is {@code EXPIRY:NAME} with the
- * second since 1970 at which it ends, the password the HMAC-SHA-1 of the name.
+ * The credentials that a TURN server accepts: static passwords, and time-limited credentials derived from a shared
+ * secret.
+ *
+ * <p>Web servers issue the latter kind (coturn's {@code use-auth-secret}). The user name is {@code EXPIRY:NAME}, with
+ * the expiry in seconds since 1970, and the password is the HMAC-SHA-1 of the user name.
  */
 public final class TurnUsers {
     private static final int SECONDS_DIGITS_MAX = 18;
@@ -22,11 +24,11 @@ public final class TurnUsers {
     private final @Nullable String secret;
 
     /**
-     * Users of one server.
+     * Creates the user database of one server.
      *
-     * @param realm of the server, which passwords belong to
-     * @param passwords by name
-     * @param secret for credentials that end; empty for none
+     * @param realm the server's realm, to which the passwords belong
+     * @param passwords the static passwords by user name
+     * @param secret the shared secret for time-limited credentials, or empty to accept only static passwords
      */
     public TurnUsers(String realm, Map<String, String> passwords, Optional<String> secret) {
         this.realm = realm;
@@ -38,7 +40,7 @@ public final class TurnUsers {
         return realm;
     }
 
-    /** What a user's requests are signed with; empty for a stranger, and where the time of a name is over. */
+    /** Returns the user's message integrity key, or empty if the user is unknown or the credentials have expired. */
     Optional<Bytes> key(String name, long epochMs) {
         Bytes known = keys.get(name);
         if (known != null || secret == null) {
@@ -49,7 +51,7 @@ public final class TurnUsers {
                 : Optional.empty();
     }
 
-    /** When a name ends; 0 for one that does not say so. */
+    /** Returns the expiry time in a user name, or 0 if the name has no expiry. */
     private static long endsMs(String name) {
         int colon = name.indexOf(':');
         String digits = colon < 0 ? name : name.substring(0, colon);
@@ -59,14 +61,14 @@ public final class TurnUsers {
         return number ? Math.min(Long.parseLong(digits), Long.MAX_VALUE / 1000) * 1000 : 0;
     }
 
-    /** The password of a name that says when it ends. */
+    /** Returns the password for a time-limited user name. */
     public static String password(String name, String secret) {
         byte[] seal =
                 Hashes.hmacSha1(Bytes.utf8(secret).shared(), Bytes.utf8(name).shared());
         return Base64.getEncoder().encodeToString(seal);
     }
 
-    /** Who it is, whenever his credentials end: limits are by user. */
+    /** Returns the account name without any expiry prefix. Quotas apply per account. */
     static String account(String name) {
         int colon = name.indexOf(':');
         return colon >= 0 && endsMs(name) > 0 ? name.substring(colon + 1) : name;

@@ -1,12 +1,14 @@
 /**
- * TURN (RFC 8656): a server that lends an address of its own to somebody whom nobody reaches, and its client. See docs/protocol/stun.md.
+ * A TURN server and client (RFC 8656). The server allocates a relayed transport address to a client that cannot be
+ * reached directly. See docs/protocol/stun.md.
  *
  * <pre>
- *   {@link dev.starling.turn.TurnClientMachine} ══ channels ══ {@link dev.starling.turn.TurnServerMachine} ── datagrams ── anybody
+ *   {@link dev.starling.turn.TurnClientMachine} ══ channels ══ {@link dev.starling.turn.TurnServerMachine} ── datagrams ── peers
  * </pre>
  *
- * <p>A server tells on its first sockets also where datagrams come from, as {@link dev.starling.stun.StunServerMachine} does. Left out:
- * TURN over TCP, TLS and DTLS, ALTERNATE-SERVER, addresses of two families in one allocation.
+ * <p>The server also responds to STUN Binding requests on its listening sockets, like
+ * {@link dev.starling.stun.StunServerMachine}. TURN over TCP, TLS and DTLS, ALTERNATE-SERVER and dual-family
+ * allocations are not implemented.
  */
 @NullMarked
 package dev.starling.turn;

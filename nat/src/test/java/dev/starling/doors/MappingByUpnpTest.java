@@ -183,7 +183,7 @@ final class MappingByUpnpTest {
                 .singleElement()
                 .extracting(DoorEvent.Failed::reason)
                 .asString()
-                .endsWith("upnp: its description lies elsewhere: " + location);
+                .endsWith("upnp: the device description is not on the router: " + location);
     }
 
     @Test
@@ -204,8 +204,8 @@ final class MappingByUpnpTest {
         home.run(Duration.ofMinutes(6));
         assertThat(home.told(DoorEvent.Failed.class))
                 .hasSize(2)
-                .allSatisfy(failed ->
-                        assertThat(failed.reason()).endsWith("upnp: its description has no service that maps ports"));
+                .allSatisfy(failed -> assertThat(failed.reason())
+                        .endsWith("upnp: the device description lists no port mapping service"));
     }
 
     @Test

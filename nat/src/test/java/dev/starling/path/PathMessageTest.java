@@ -54,7 +54,7 @@ class PathMessageTest {
                 .number(7, 9000)
                 .number(8, 8000)
                 .toBytes();
-        assertThatThrownBy(() -> PathMessage.of(backwards)).hasMessageContaining("between 9000 and 8000");
+        assertThatThrownBy(() -> PathMessage.of(backwards)).hasMessageContaining("from 9000 to 8000");
         assertThatThrownBy(() -> PathMessage.of(Bytes.EMPTY)).hasMessageContaining("kind 0");
     }
 

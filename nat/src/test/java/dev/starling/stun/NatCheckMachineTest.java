@@ -91,7 +91,7 @@ class NatCheckMachineTest {
 
     @Test
     void a_check_has_somebody_to_ask_and_not_too_many() {
-        assertThatThrownBy(() -> new NatCheckMachine(List.of(), List.of())).hasMessageContaining("1…16");
+        assertThatThrownBy(() -> new NatCheckMachine(List.of(), List.of())).hasMessageContaining("1 to 16");
         assertThatThrownBy(() -> new NatCheckMachine(Collections.nCopies(17, SERVER), List.of()))
                 .hasMessageContaining("17");
     }

@@ -113,7 +113,7 @@ class StunCodecTest {
     void a_wrong_fingerprint_is_no_stun() {
         byte[] whole = StunSeal.fingerprint(StunCodec.encode(StunMessage.binding(new SplittableRandom(3))));
         whole[10] ^= 1;
-        assertThatThrownBy(() -> StunCodec.decode(whole)).hasMessageContaining("fingerprint");
+        assertThatThrownBy(() -> StunCodec.decode(whole)).hasMessageContaining("FINGERPRINT");
     }
 
     @Test

@@ -97,7 +97,7 @@ class TurnClientMachineTest {
     void where_no_others_come_that_is_the_reason() {
         give(lent(StunAttribute.SOFTWARE));
         assertThat(untilTold())
-                .containsExactly(new Event.Ended(0, "the server's answer is not signed with the password"));
+                .containsExactly(new Event.Ended(0, "the server's response is not signed with the password"));
     }
 
     @Test

@@ -77,8 +77,8 @@ final class WaysOfHostsTest {
     @ParameterizedTest
     @CsvSource({
         "SYM, SYMSEQ, this side is at [0-9.]+ behind .* sequential ports. the other at [0-9.]+ behind .* random ports",
-        "PRC, BLOCKED, no UDP passes between this side",
-        "BLOCKED, PRC, no UDP passes between the other side"
+        "PRC, BLOCKED, UDP is blocked between this side",
+        "BLOCKED, PRC, UDP is blocked between the other side"
     })
     void who_stays_relayed_is_told_why_and_what_helps(NatKind called, NatKind caller, String why) {
         meet(called, caller, new RelayService(LIMITS));

@@ -3,31 +3,38 @@ package dev.starling.nat.traversal;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.NatBehavior;
 
-/** How a peer gets in touch with another one when both know what their NATs do. */
+/** The strategy by which a peer reaches another one, given the NAT behaviour of both. */
 public enum Approach {
-    /** Both send to the endpoint that reflectors see. */
+    /** Both peers send to the endpoint that the reflectors have observed. */
     DIRECT,
     /**
-     * The other side's port is unknown, and the own NAT lets in only what was sent to: send to many of its ports, so that one
-     * of its sockets meets an open one.
+     * The remote port is unknown and our NAT filters by port. We send to many remote ports, so that one of the remote
+     * peer's sockets hits a port that our NAT admits.
      */
     OPEN_PORTS,
-    /** The same from the other side: send from many sockets, each of which has an outer port of its own. */
+    /** The counterpart of {@link #OPEN_PORTS}. We send from many sockets, each of which gets its own external port. */
     MANY_SOCKETS,
     /**
-     * Neither side's port is known, but both NATs take one after another: each side sends from many sockets to one port that the other
-     * comes by soon. Of the sockets, the one that gets the port at which the other side aims has just the way that it needs.
+     * Neither port is known, but both NATs assign ports sequentially. Each side sends from many sockets to one port
+     * that the other NAT will assign soon. The socket that gets the port at which the other side aims then has a
+     * working path.
      */
     NEXT_PORTS,
-    /** Neither side's port is known, but both are among few: each side sends from few sockets to all that it can. */
+    /**
+     * Neither port is known, but both lie in small blocks. Each side sends from a few sockets to as many ports as it
+     * can.
+     */
     SMALL_BLOCKS,
-    /** Neither side can know the other's port: through somebody whom both reach. */
+    /** Neither side can predict the other's port, so the peers need a relay. */
     RELAY;
 
-    /** Blocks of 2,048 ports on both sides are met in 3,000 datagrams (docs/protocol/path.md); beyond that a relay is cheaper. */
+    /**
+     * The maximum number of port pairs to search. Two blocks of 2,048 ports take about 3,000 datagrams
+     * (docs/protocol/path.md); beyond that, a relay is cheaper.
+     */
     private static final long PAIRS_MAX = 2_200L * 2_200L;
 
-    /** The approach of a peer behind the one NAT towards a peer behind the other. */
+    /** Returns the strategy of a peer behind the NAT {@code own} towards a peer behind the NAT {@code remote}. */
     public static Approach of(NatBehavior own, NatBehavior remote) {
         boolean ownHard = own.mapping().isHard();
         boolean remoteHard = remote.mapping().isHard();
@@ -39,13 +46,13 @@ public enum Approach {
         }
         Filtering atKnownPort = ownHard ? remote.filtering() : own.filtering();
         if (atKnownPort != Filtering.ADDRESS_AND_PORT_DEPENDENT) {
-            // One datagram to any port of the hard side's address lets all of its ports in.
+            // One datagram to any port of the hard NAT's address opens the filter for all its ports.
             return DIRECT;
         }
         return ownHard ? MANY_SOCKETS : OPEN_PORTS;
     }
 
-    /** The same where both may know how the other's NAT chooses ports. */
+    /** Returns the strategy when the port assignment behaviour of both NATs may be known too. */
     public static Approach of(Facing own, Facing remote) {
         Approach byBehavior = of(own.nat(), remote.nat());
         if (byBehavior != RELAY) {
@@ -61,7 +68,10 @@ public enum Approach {
         return nat.filtering() == Filtering.ENDPOINT_INDEPENDENT;
     }
 
-    /** Whether it takes many datagrams, which nobody should send because a stranger says so. */
+    /**
+     * Returns whether the strategy sends many datagrams. Such a burst must not be triggered by an untrusted peer's
+     * claim alone.
+     */
     public boolean isBurst() {
         return this != DIRECT && this != RELAY;
     }

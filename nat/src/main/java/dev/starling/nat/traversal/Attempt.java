@@ -4,26 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One attempt to reach a peer that tries to reach us at the same time: when to send what. It sends nothing itself. Call {@link #due}
- * at {@link #nextNs} and do what it says, until {@link #isOver} or a direct path is proven.
+ * The schedule of one hole punching attempt, which the remote peer makes simultaneously. It sends nothing itself. Call
+ * {@link #due} at {@link #nextNs} and perform the returned steps, until {@link #isOver} or until a direct path is
+ * validated.
  *
  * <pre>
  *   ms               0    100   500   700   1300   2000   2200        6000
- *   everybody       ping        ping               ping               over
+ *   all strategies  ping        ping               ping               end
  *   OPEN_PORTS      open
  *   MANY_SOCKETS          pool        pool  pool          pool
  * </pre>
  */
 public final class Attempt {
-    /** Something to do. */
+    /** An action for the caller to perform. */
     public enum Step {
-        /** Ask the peer's endpoint for an answer, from the socket that serves for everything. */
+        /** Ping the peer's endpoint from the main socket. */
         PING,
         /** Send a datagram to each of many ports at the peer's address. */
         OPEN_PORTS,
-        /** Ask the peer's endpoint for an answer from each socket of the pool. */
+        /** Ping the peer's endpoint from each socket of the pool. */
         PING_FROM_POOL,
-        /** Talk through a relay: no direct path has been found so far. It may still come. */
+        /** Use a relay, because no direct path has been found yet. One may still be found later. */
         RELAY
     }
 
@@ -31,7 +32,7 @@ public final class Attempt {
     private static final long LASTS_NS = 6_000 * MS;
     private static final long[] PINGS_NS = {0, 500 * MS, 2000 * MS};
 
-    /** More than once: the other side may open its ports one a millisecond. */
+    /** The pool sends several times, because the remote peer may open only one port per millisecond. */
     private static final long[] POOL_NS = {100 * MS, 700 * MS, 1300 * MS, 2200 * MS};
 
     private final Approach approach;
@@ -44,11 +45,11 @@ public final class Attempt {
     private boolean relayed;
 
     /**
-     * An attempt that begins now.
+     * Starts an attempt.
      *
-     * @param burst whether the datagrams may be sent by which {@link Approach#OPEN_PORTS} and {@link Approach#MANY_SOCKETS} differ from
-     *     {@link Approach#DIRECT}
-     * @param relayAfterNs how long to wait for a direct path; with {@link Approach#RELAY} there is no wait
+     * @param burst whether the additional datagrams of {@link Approach#OPEN_PORTS} and {@link Approach#MANY_SOCKETS}
+     *     may be sent
+     * @param relayAfterNs the time to wait for a direct path; {@link Approach#RELAY} does not wait
      */
     public Attempt(Approach approach, boolean burst, long relayAfterNs, long nowNs) {
         this.approach = approach;
@@ -57,12 +58,12 @@ public final class Attempt {
         relayNs = approach == Approach.RELAY ? 0 : relayAfterNs;
     }
 
-    /** Whether nothing more will be tried. */
+    /** Returns whether the attempt has ended. */
     public boolean isOver(long nowNs) {
         return nowNs - startedNs >= LASTS_NS;
     }
 
-    /** When there is something to do next, or the attempt is over. */
+    /** Returns the time of the next step, or of the end of the attempt. */
     public long nextNs() {
         long next = LASTS_NS;
         if (!relayed) {
@@ -81,7 +82,7 @@ public final class Attempt {
         return burst && approach == Approach.MANY_SOCKETS && rounds < POOL_NS.length;
     }
 
-    /** What to do now, in this order; each counts as done. */
+    /** Returns the steps that are due, in order, and marks them as done. */
     public List<Step> due(long nowNs) {
         if (nowNs < nextNs() || isOver(nowNs)) {
             return List.of();

@@ -6,31 +6,31 @@ import dev.starling.nat.NatBehavior;
 import java.util.Optional;
 
 /**
- * What a peer knows of the NATs before it, as far as the other side needs it to choose an {@link Approach}.
+ * The properties of a peer's NAT that the remote peer needs in order to choose an {@link Approach}.
  *
- * @param allocation how ports are chosen for new flows; empty where nobody has looked
- * @param lastPort the outer port of the latest flow, from which those to come are counted; 0 where nobody has looked
+ * @param allocation the port assignment behaviour, or empty if it was not measured
+ * @param lastPort the external port of the latest flow, from which later ones are predicted; 0 if it was not measured
  */
 public record Facing(NatBehavior nat, Optional<Allocation> allocation, int lastPort) {
-    /** So many ports a NAT has that chooses any. */
+    /** The number of ports from which a NAT with random assignment chooses. */
     static final int ALL_PORTS = 65_536 - RandomPorts.MIN;
 
-    /** What is known by the behavior alone. */
+    /** Returns a profile without information about port assignment. */
     public static Facing of(NatBehavior nat) {
         return new Facing(nat, Optional.empty(), 0);
     }
 
-    /** The same if the NAT maps by destination, against what was seen. */
+    /** Returns the profile under the assumption that the mapping is address-dependent, contrary to the observations. */
     public Facing suspected() {
         return Facing.of(new NatBehavior(Mapping.ADDRESS_DEPENDENT, nat.filtering()));
     }
 
-    /** From one flow to the next, where ports are taken one after another; 0 where they are not, or not known. */
+    /** Returns the step of sequential port assignment, or 0 if the assignment is not sequential or is unknown. */
     int step() {
         return lastPort > 0 && allocation.orElse(null) instanceof Allocation.Sequential(int step) ? step : 0;
     }
 
-    /** Among how many ports the next one is, for a NAT that chooses them for each destination. */
+    /** Returns the number of candidates for the next port of a NAT that assigns a port per destination. */
     int choices() {
         return allocation.orElse(null) instanceof Allocation.Block(int low, int high) ? high - low + 1 : ALL_PORTS;
     }

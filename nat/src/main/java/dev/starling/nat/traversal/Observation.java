@@ -3,9 +3,10 @@ package dev.starling.nat.traversal;
 import dev.starling.core.Endpoint;
 
 /**
- * What a reflector has answered, that is, a peer or server that tells us where our datagrams come from.
+ * Our external endpoint as reported by a reflector, which is a peer or server that reports the source address of our
+ * datagrams.
  *
- * @param reflector where it was asked
- * @param seen our endpoint as it saw it
+ * @param reflector the endpoint that was queried
+ * @param seen our endpoint as the reflector observed it
  */
 public record Observation(Endpoint reflector, Endpoint seen) {}

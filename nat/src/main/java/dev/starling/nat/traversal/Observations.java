@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What several reflectors' answers to the same socket say together. Reflectors err and lie, so the majority counts: ask three
- * or more, in different networks.
+ * Combines the responses of several reflectors to the same socket. A reflector may be faulty or malicious, so the
+ * majority decides. Query at least three, in different networks.
  */
 public final class Observations {
     private Observations() {}
 
     /**
-     * The own public endpoint: the one that most have seen, the first among equals.
+     * Returns our public endpoint: the most frequently observed one, or the first in a tie.
      *
-     * @throws IllegalArgumentException when there are no observations
+     * @throws IllegalArgumentException if there are no observations
      */
     public static Endpoint publicEndpoint(List<Observation> observations) {
         if (observations.isEmpty()) {
-            throw new IllegalArgumentException("nobody has answered");
+            throw new IllegalArgumentException("there are no observations, because no reflector has responded");
         }
         Map<Endpoint, Integer> votes = votes(observations);
         Endpoint best = observations.getFirst().seen();
@@ -33,8 +33,9 @@ public final class Observations {
     }
 
     /**
-     * How the NAT maps: independently of the destination when more than half have seen the same endpoint, by address when those at
-     * one address have. Two reflectors at one address are a majority of three, so ask two others beside them.
+     * Classifies the mapping behaviour. It is endpoint-independent if more than half of the reflectors observed the
+     * same endpoint, and address-dependent if those at one address agree. Two reflectors at one address form a majority
+     * of three, so query two others as well.
      */
     public static Mapping mapping(List<Observation> observations) {
         boolean agreed = votes(observations).values().stream().anyMatch(count -> 2 * count > observations.size());
@@ -45,8 +46,7 @@ public final class Observations {
     }
 
     /**
-     * How the NAT maps as far as one reflector can tell, which has nothing to compare with: a port that was kept speaks for a
-     * mapping that does not depend on the destination.
+     * Guesses the mapping behaviour from a single observation. A preserved port suggests endpoint-independent mapping.
      */
     public static Mapping mapping(int localPort, Endpoint seen) {
         return localPort == seen.port() ? Mapping.ENDPOINT_INDEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
@@ -60,7 +60,10 @@ public final class Observations {
         return votes;
     }
 
-    /** Whether an address was asked at two ports, and all that were have seen the same from both. */
+    /**
+     * Returns whether at least one address was queried at two ports, and all such addresses observed one endpoint from
+     * both.
+     */
     private static boolean sameByAddress(List<Observation> observations) {
         Map<IpAddress, Endpoint> seenBy = new HashMap<>();
         boolean compared = false;

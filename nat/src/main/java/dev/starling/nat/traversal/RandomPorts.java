@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Ports to open towards a NAT that chooses its own at random: each of a range with the same chance, none twice. */
+/** Draws ports uniformly from a range without repetition, to probe a NAT that assigns random ports. */
 public final class RandomPorts {
     static final int MIN = 1024;
     private static final int MAX = 65_535;
@@ -13,26 +13,26 @@ public final class RandomPorts {
     private final int count;
     private final Set<Integer> drawn = new HashSet<>();
 
-    /** None drawn yet, of all from 1024 on. */
+    /** Creates a source for all ports from 1024 upwards. */
     public RandomPorts() {
         this(MIN, MAX);
     }
 
-    /** None drawn yet, of those from the one to the other. */
+    /** Creates a source for the ports from {@code low} to {@code high}, inclusive. */
     RandomPorts(int low, int high) {
         this.low = low;
         count = high - low + 1;
     }
 
-    /** Whether all have been drawn. */
+    /** Returns whether all ports have been drawn. */
     boolean isEmpty() {
         return drawn.size() == count;
     }
 
     /**
-     * Draws another port.
+     * Draws the next port.
      *
-     * @throws IllegalStateException when all have been drawn
+     * @throws IllegalStateException if all ports have been drawn
      */
     public int next(RandomGenerator random) {
         if (isEmpty()) {

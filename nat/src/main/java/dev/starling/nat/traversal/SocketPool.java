@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The many sockets of a peer behind a hard NAT, each with an external port of its own: the more there are, the likelier
- * one meets a port that the other side has opened. Opened when first needed, closed when unused.
+ * The extra sockets of a peer behind a hard NAT, each of which gets its own external port. The more there are, the more
+ * likely one of them hits a port that the remote peer has opened. The sockets are opened on demand and closed when
+ * unused.
  *
- * @param <E> the events of the machine that has the pool
+ * @param <E> the event type of the machine that owns the pool
  */
 public final class SocketPool<E> {
     private static final int OWNED_MAX = 64;
@@ -21,7 +22,7 @@ public final class SocketPool<E> {
     private enum Use {
         OPENING,
         IDLE,
-        /** It reaches a peer. */
+        /** The socket carries a path to a peer. */
         OWNED
     }
 
@@ -31,22 +32,22 @@ public final class SocketPool<E> {
     private long closeAtNs = Env.NEVER;
 
     /**
-     * An empty pool.
+     * Creates an empty pool.
      *
-     * @param first the first of the numbers that the machine leaves to the pool's sockets
-     * @param size how many sockets it has when it is filled, besides those that reach a peer
+     * @param first the first socket number that the machine reserves for the pool
+     * @param size the number of sockets in a full pool, not counting those that carry a path
      */
     public SocketPool(int first, int size) {
         next = first;
         this.size = size;
     }
 
-    /** When {@link #closeUnused} next has something to do. */
+    /** Returns the time at which {@link #closeUnused} next has work to do. */
     public long deadlineNs() {
         return closeAtNs;
     }
 
-    /** Opens what is missing; the sockets become idle as the world reports them. */
+    /** Opens the missing sockets. Each becomes idle when the driver reports it as open. */
     public void fill(long nowNs, Consumer<? super DatagramOutput<E>> out) {
         closeAtNs = nowNs + UNUSED_NS;
         int free = count(Use.IDLE) + count(Use.OPENING);
@@ -66,17 +67,20 @@ public final class SocketPool<E> {
         return count;
     }
 
-    /** The world has opened the socket. */
+    /** Records that the driver has opened the socket. */
     public void opened(int socket) {
         sockets.replace(socket, Use.OPENING, Use.IDLE);
     }
 
-    /** The world has closed the socket or could not open it, as when descriptors run out: fewer sockets still help. */
+    /**
+     * Records that the socket was closed or could not be opened, for example for lack of file descriptors. A smaller
+     * pool is still useful.
+     */
     public void failed(int socket) {
         sockets.remove(socket);
     }
 
-    /** The open sockets that reach nobody. */
+    /** Returns the open sockets that carry no path. */
     public List<Integer> idle() {
         List<Integer> idle = new ArrayList<>();
         sockets.forEach((socket, use) -> {
@@ -87,12 +91,15 @@ public final class SocketPool<E> {
         return idle;
     }
 
-    /** Whether the socket is one of the pool's. */
+    /** Returns whether the socket belongs to the pool. */
     public boolean owns(int socket) {
         return sockets.containsKey(socket);
     }
 
-    /** The socket reaches a peer now and stays open for it; false when too many do. */
+    /**
+     * Assigns the socket to a path, so that it stays open. Returns false if too many are assigned or the socket is not
+     * idle.
+     */
     public boolean take(int socket) {
         if (sockets.get(socket) == Use.OWNED) {
             return true;
@@ -100,14 +107,14 @@ public final class SocketPool<E> {
         return count(Use.OWNED) < OWNED_MAX && sockets.replace(socket, Use.IDLE, Use.OWNED);
     }
 
-    /** The peer that the socket reached is gone. */
+    /** Closes a socket whose path is no longer needed. */
     public void release(int socket, Consumer<? super DatagramOutput<E>> out) {
         if (sockets.remove(socket) != null) {
             out.accept(new DatagramOutput.CloseSocket<>(socket));
         }
     }
 
-    /** Closes the idle sockets when the pool was last filled long ago. */
+    /** Closes the idle sockets if the pool has not been filled for a long time. */
     public void closeUnused(long nowNs, Consumer<? super DatagramOutput<E>> out) {
         if (nowNs < closeAtNs) {
             return;

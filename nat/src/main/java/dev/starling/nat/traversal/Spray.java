@@ -4,31 +4,38 @@ import dev.starling.nat.Allocation;
 import java.util.random.RandomGenerator;
 
 /**
- * The shots of one side at another whose port, or whose own, nobody knows: from which socket, and to which port. Both sides make theirs
- * of the same two {@link Facing}s, so that they fit together. What is shot, and at what pace, is the user's.
+ * The probes that one side sends when at least one external port is unknown, each given by a local socket and a remote
+ * port. Both sides derive their probes from the same two {@link Facing}s, so that they match. The caller chooses the
+ * content and the pacing.
  *
  * <pre>
- *   ports that a hard NAT chooses among    sockets behind it    ports that the other side opens    they meet in
+ *   ports that the hard NAT chooses from   sockets behind it    ports that the other side opens    success rate
  *   any of 64,512                          535                  535                                98.8 %
  *   a block of 8,192 … 16,384              128                  512                                98.3 %
  *   a block of 2,048 … 4,096               64                   256                                98.4 %
- *   one after another                      16                   the next 64                        nearly all
- *   both one after another                 64 each              one each                           nearly all
- *   both of a block of 2,048               2 each, 1,536 ports for each                            89 %
+ *   sequential                             16                   the next 64                        nearly 100 %
+ *   both sequential                        64 each              one each                           nearly 100 %
+ *   both in a block of 2,048               2 each, 1,536 ports for each                            89 %
  * </pre>
  */
 public final class Spray {
-    /** A datagram to send, from the socket of this place among those of the spray. */
+    /** One probe: the index of the local socket within the spray, and the remote port. */
     public record Shot(int socket, int port) {}
 
     private static final int MANY = 535;
     private static final int IN_ORDER_SOCKETS = 16;
     private static final int IN_ORDER_PORTS = 64;
-    /** In the middle of what both sides come by: flows of the household push the ports on. */
+    /**
+     * The target lies in the middle of the ports that both sides will use, because other flows behind the NAT advance
+     * the sequence.
+     */
     private static final int IN_ORDER_AIM = 32;
 
     private static final int BLOCK_SOCKETS = 2;
-    /** Of the ports of both blocks' mean size; 1 − e^(−1.5²) is 89 %. */
+    /**
+     * The number of probes as a multiple of the geometric mean of both block sizes. The success rate is 1 − e^(−1.5²),
+     * or 89 %.
+     */
     private static final double BLOCK_SHARE = 1.5;
 
     private final int sockets;
@@ -49,9 +56,9 @@ public final class Spray {
     }
 
     /**
-     * What an approach takes; nothing for one that is no burst.
+     * Returns the probes for a strategy. A strategy without a burst has no probes.
      *
-     * @param remotePort where reflectors see the other side
+     * @param remotePort the remote peer's port as the reflectors observed it
      */
     public static Spray of(Approach approach, Facing own, Facing remote, int remotePort) {
         return switch (approach) {
@@ -82,12 +89,12 @@ public final class Spray {
                 : new RandomPorts();
     }
 
-    /** How many sockets behind a NAT with so many choices. */
+    /** Returns the number of sockets to use behind a NAT that chooses from this many ports. */
     private static int sockets(int choices) {
         return choices > Allocation.BLOCK_MAX ? MANY : choices > 4096 ? 128 : 64;
     }
 
-    /** And how many ports others then open there. */
+    /** Returns the number of ports that the other side opens towards such a NAT. */
     private static int ports(int choices) {
         return choices > Allocation.BLOCK_MAX ? MANY : Math.min(choices, choices > 4096 ? 512 : 256);
     }
@@ -96,29 +103,29 @@ public final class Spray {
         return Math.clamp(port, 1, 65_535);
     }
 
-    /** How many sockets it takes. */
+    /** Returns the number of sockets needed. */
     public int sockets() {
         return sockets;
     }
 
-    /** How many datagrams it takes at most. */
+    /** Returns the maximum number of probes. */
     public int shots() {
         return shots;
     }
 
-    /** Whether nothing is left to send. */
+    /** Returns whether all probes have been sent. */
     public boolean isOver() {
         return fired == shots;
     }
 
     /**
-     * What to send next.
+     * Returns the next probe.
      *
-     * @throws IllegalStateException when {@link #isOver}
+     * @throws IllegalStateException if the spray {@link #isOver}
      */
     public Shot next(RandomGenerator chance) {
         if (isOver()) {
-            throw new IllegalStateException("all " + shots + " have been sent");
+            throw new IllegalStateException("all " + shots + " probes have already been sent");
         }
         int socket = fired++ % sockets;
         if (random.length > 0) {

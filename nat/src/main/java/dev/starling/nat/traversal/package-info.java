@@ -1,18 +1,19 @@
 /**
- * How two peers get through their NATs. It knows no protocol: its user brings the packets, asks the reflectors and keeps the clock.
+ * NAT traversal strategies for UDP hole punching. The package is independent of any protocol: the caller sends the
+ * packets, queries the reflectors and supplies the time.
  *
  * <pre>
  *   Observation ──► Observations ──► Mapping ─┐
- *   (what reflectors see of us)               ├─► NatBehavior ─┐
- *   (who got in)  ─────────────► Filtering  ──┘                ├─► Approach ──► Attempt    when to send what
- *   (how ports are chosen) ─────► Facing ──────────────────────┤                  ├─ SocketPool   from many ports
- *                                 what the other side tells ───┘                  └─ RandomPorts  to many ports
- *                                                                └──► Spray       the same in shots, for a pair of Facings
+ *   (our observed endpoints)                  ├─► NatBehavior ─┐
+ *   (filtering tests) ─────────► Filtering  ──┘                ├─► TraversalStrategy
+ *   (port assignment) ─────────► NatProfile ───────────────────┤     ├─► PunchSchedule      when to send what
+ *                                the remote peer's profile ────┘     │     ├─ SocketPool    from many local ports
+ *                                                                    │     └─ RandomPorts   to many remote ports
+ *                                                                    └─► PortSpray          the probes for two profiles
  * </pre>
  *
- * <p>The Stream Relay Protocol makes an Attempt of it, whose datagrams others understand; {@code dev.starling.path} a Spray.
- *
- * <p>Left out: TURN, and mappings that a router is asked for.
+ * <p>The Stream Relay Protocol uses a PunchSchedule, whose datagrams other implementations understand.
+ * {@code dev.starling.path} uses a PortSpray. TURN and port mapping are in other packages.
  */
 @NullMarked
 package dev.starling.nat.traversal;
