@@ -11,13 +11,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks a server to dial one of our addresses (AutoNAT v2), and pays for it where the server wants that. */
+/**
+ * The client side of an AutoNAT v2 dial-request stream. It asks a server to dial one of our addresses, and sends dial
+ * data if the server requests it.
+ */
 public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerdict>> {
-    /** The id under which it is spoken. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/2/dial-request";
 
     private static final long TIMEOUT_NS = 30_000_000_000L;
-    /** More is asked of nobody. */
+    /** The most dial data that a server may request. */
     private static final long DATA_BYTES_MAX = 100_000;
 
     private static final int PIECE_BYTES = 4000;
@@ -30,8 +33,10 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
     private long deadlineNs = Env.NEVER;
 
     /**
-     * @param addresses the one that matters most first
-     * @param nonce comes back over the connection that the server makes
+     * Creates the client for one request.
+     *
+     * @param addresses the addresses to test, in descending order of priority
+     * @param nonce the value that the server returns on the dial-back connection
      */
     public DialAsker(List<Multiaddr> addresses, long nonce) {
         this.addresses = List.copyOf(addresses);
@@ -51,17 +56,18 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
                 say(new DialMessage.Request(addresses, nonce), env);
             }
             case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException("an AutoNAT stream does not carry application data: " + from);
             case LayerInput.EndAbove() -> {}
             case LayerInput.EndBelow() -> {
                 if (!over) {
-                    fail("ended-early", "the server ended without an answer", env);
+                    fail("ended-early", "the AutoNAT server closed the stream without a response", env);
                 }
                 deadlineNs = Env.NEVER;
             }
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "the server did not answer in time", env);
+                    fail("timeout", "the AutoNAT server did not respond in time", env);
                 }
             }
         }
@@ -88,11 +94,18 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
         switch (message) {
             case DialMessage.DataRequest(int index, long bytes) -> {
                 if (paid || bytes > DATA_BYTES_MAX) {
-                    fail("greedy", "the server wants " + bytes + " bytes" + (paid ? " once more" : ""), env);
+                    fail(
+                            "greedy",
+                            "the AutoNAT server requested " + bytes + " bytes of dial data"
+                                    + (paid ? " in a second request" : "; the limit is " + DATA_BYTES_MAX),
+                            env);
                     return;
                 }
                 if (index >= addresses.size()) {
-                    fail("unexpected", "the server wants to be paid for an address that was not named", env);
+                    fail(
+                            "unexpected",
+                            "the AutoNAT server requested dial data for the unknown address index " + index,
+                            env);
                     return;
                 }
                 paid = true;
@@ -106,7 +119,7 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
                 env.out(new LayerOutput.End<>());
             }
             case DialMessage.Request _, DialMessage.Data _ ->
-                fail("unexpected", "the server says what only clients say", env);
+                fail("unexpected", "the AutoNAT server sent a client message", env);
         }
     }
 

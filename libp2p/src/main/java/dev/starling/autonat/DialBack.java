@@ -12,11 +12,12 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * The stream over the connection that a server has made: it says the nonce, {@code {1 nonce}}, and gets {@code {1 status}}. Ready with
- * the nonce on both sides, on the server's once it has been answered.
+ * The AutoNAT v2 dial-back stream, which runs on the connection that the server has dialed. The server sends {@code {1
+ * nonce}} and the client responds with {@code {1 status}}. Both sides become ready with the nonce, the server only
+ * after the response has arrived.
  */
 public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
-    /** The id under which it is spoken. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/2/dial-back";
 
     private static final long TIMEOUT_NS = 5_000_000_000L;
@@ -31,12 +32,12 @@ public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
         this.tells = tells;
     }
 
-    /** The server's side. */
+    /** Creates the server side, which sends the nonce. */
     public static DialBack telling(long nonce) {
         return new DialBack(OptionalLong.of(nonce));
     }
 
-    /** The side that has asked to be dialed. */
+    /** Creates the client side, which receives the nonce. */
     public static DialBack hearing() {
         return new DialBack(OptionalLong.empty());
     }
@@ -64,12 +65,14 @@ public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
                 }
                 data.position(data.limit());
             }
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException(
+                        "an AutoNAT dial-back stream does not carry application data: " + from);
             case LayerInput.EndAbove() -> {}
             case LayerInput.EndBelow() -> deadlineNs = Env.NEVER;
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "the other side says nothing", env);
+                    fail("timeout", "the remote peer did not complete the dial-back in time", env);
                 }
             }
         }
@@ -90,7 +93,7 @@ public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
             }
         }
         if (tells.isEmpty()) {
-            // Status 0, which is OK.
+            // Status 0 means OK.
             say(new ProtoWriter().number(1, 0), env);
         }
         env.out(new LayerOutput.Ready<>(tells.orElse(nonce)));

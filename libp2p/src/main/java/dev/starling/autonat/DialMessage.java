@@ -8,12 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The messages on a stream of {@code /libp2p/autonat/2/dial-request} (autonat-v2.md): one of four in an envelope. */
+/**
+ * A message on a {@code /libp2p/autonat/2/dial-request} stream (autonat-v2.md). A Protobuf envelope holds one of four
+ * message types.
+ */
 sealed interface DialMessage {
-    /** The longest that others accept, in bytes. */
+    /** The maximum message size that other implementations accept, in bytes. */
     int BYTES_MAX = 8192;
 
-    /** {@code {1 addresses…, 2 nonce}} */
+    /** DialRequest: {@code {1 addresses…, 2 nonce}}. */
     record Request(List<Multiaddr> addresses, long nonce) implements DialMessage {
         public Request {
             addresses = List.copyOf(addresses);
@@ -21,10 +24,10 @@ sealed interface DialMessage {
     }
 
     /**
-     * {@code {1 status, 2 index of the address, 3 what came of the dial}}
+     * DialResponse: {@code {1 status, 2 address index, 3 dial status}}.
      *
-     * @param status {@link #OK}, or why nothing was tried
-     * @param dialed {@link #OK}, {@link #DIAL_ERROR} or {@link #DIAL_BACK_ERROR}
+     * @param status {@link #OK}, or the reason why the server did not dial
+     * @param dialed the dial status: {@link #OK}, {@link #DIAL_ERROR} or {@link #DIAL_BACK_ERROR}
      */
     record Response(int status, int index, int dialed) implements DialMessage {
         static final int INTERNAL_ERROR = 0;
@@ -35,13 +38,13 @@ sealed interface DialMessage {
         static final int DIAL_BACK_ERROR = 101;
     }
 
-    /** {@code {1 index of the address, 2 how many bytes}} */
+    /** DialDataRequest: {@code {1 address index, 2 number of bytes}}. */
     record DataRequest(int index, long bytes) implements DialMessage {}
 
-    /** {@code {1 data}}; what the data is does not matter. */
+    /** DialDataResponse: {@code {1 data}}. Only the length of the data matters. */
     record Data(int bytes) implements DialMessage {}
 
-    /** How many addresses are looked at. */
+    /** The maximum number of addresses read from one request. */
     int ADDRESSES_MAX = 50;
 
     default Bytes encoded() {
@@ -68,7 +71,11 @@ sealed interface DialMessage {
         return new ProtoWriter().message(field, inner).toBytes();
     }
 
-    /** @throws IllegalArgumentException when it is none of them */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid AutoNAT v2 message
+     */
     static DialMessage of(Bytes encoded) {
         @Nullable DialMessage message = null;
         ProtoReader in = ProtoReader.of(encoded);
@@ -91,7 +98,7 @@ sealed interface DialMessage {
             };
         }
         if (message == null) {
-            throw new IllegalArgumentException("no message of AutoNAT");
+            throw new IllegalArgumentException("the envelope contains no AutoNAT v2 message");
         }
         return message;
     }
@@ -109,7 +116,7 @@ sealed interface DialMessage {
         return new Request(addresses.size() > ADDRESSES_MAX ? addresses.subList(0, ADDRESSES_MAX) : addresses, nonce);
     }
 
-    /** An address that is not understood keeps its place, since answers name addresses by it. */
+    /** Decodes an address. An unsupported one becomes a placeholder, because responses refer to addresses by index. */
     private static Multiaddr address(Bytes binary) {
         try {
             return Multiaddr.of(binary);
@@ -118,10 +125,10 @@ sealed interface DialMessage {
         }
     }
 
-    /** Stands for an address that is not understood; nobody dials it. */
+    /** The placeholder for an unsupported address. It is never dialed. */
     Multiaddr UNKNOWN = Multiaddr.parse("/memory/0");
 
-    /** Fields 1 to 3, each a number; 0 where one is absent or beyond an int. */
+    /** Reads the varint fields 1 to 3. A field that is absent or does not fit into an int is 0. */
     private static long[] numbers(ProtoReader in) {
         long[] numbers = new long[4];
         while (in.next()) {

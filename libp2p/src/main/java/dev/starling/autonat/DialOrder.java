@@ -5,18 +5,19 @@ import dev.starling.encoding.Multiaddr;
 import java.nio.ByteBuffer;
 
 /**
- * What a server is to dial, once it was asked in order and paid where that is due.
+ * The dial-back that an AutoNAT v2 server has to perform after it has accepted a request and received any required dial
+ * data.
  *
- * @param index of the address in the question
- * @param nonce to be said over the new connection
+ * @param index the index of the address in the request
+ * @param nonce the value to send on the new connection
  */
 public record DialOrder(int index, Multiaddr address, long nonce) {
-    /** The answer of a server that has no time for it after all. */
+    /** Returns the encoded response that rejects the request, for a server that lacks the resources to dial. */
     public ByteBuffer rejection() {
         return LengthPrefixed.framed(new DialMessage.Response(DialMessage.Response.REJECTED, 0, 0).encoded());
     }
 
-    /** The answer, as it stands on the wire: what became of the dial, and of the nonce over it. */
+    /** Returns the encoded response that reports whether the dial succeeded and whether the nonce was delivered. */
     public ByteBuffer answer(boolean dialed, boolean told) {
         int outcome = !dialed
                 ? DialMessage.Response.DIAL_ERROR

@@ -12,26 +12,32 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one question of AutoNAT v2: ready with what is to be dialed. The owner dials, and says {@link DialOrder#answer} from above.
+ * The server side of an AutoNAT v2 dial-request stream. It reads one request and becomes ready with the address to
+ * dial. The owner then dials and writes {@link DialOrder#answer} from above.
  */
 public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrder>> {
-    /** What a server thinks of an address that it is asked to dial. */
+    /** The server's decision about an address that it is asked to dial. */
     public enum Opinion {
-        /** Of no kind that can be dialed, or not to be dialed. */
+        /** Skip the address, because it cannot or must not be dialed. */
         PASS,
-        /** Where the asker is seen: dialing it harms nobody else. */
+        /** Dial at once. The address has the client's observed IP address, so the dial cannot harm a third party. */
         DIAL,
-        /** Somewhere else: whoever is there would get what others want, so it has to cost them something. */
+        /**
+         * Request dial data first. The address may belong to a third party, so the client must not gain amplification.
+         */
         DIAL_FOR_DATA
     }
 
     private static final long TIMEOUT_NS = 60_000_000_000L;
-    /** Whoever pays many servers and keeps back the last bytes cannot have them all dial in one moment; as go-libp2p. */
+    /**
+     * The maximum random delay before the dial, as in go-libp2p. Without it, a client could withhold the last bytes of
+     * dial data from many servers and then make them all dial at the same moment.
+     */
     private static final long SPREAD_NS = 3_000_000_000L;
 
     private static final int DATA_BYTES_MIN = 30_000;
     private static final int DATA_BYTES_SPREAD = 70_000;
-    /** Smaller pieces are as much work for us as for the asker. */
+    /** The minimum size of a dial data message. Smaller messages would cost the server as much work as the client. */
     private static final int PIECE_BYTES_MIN = 100;
 
     private final Function<Multiaddr, Opinion> opinion;
@@ -44,8 +50,10 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
     private long deadlineNs = Env.NEVER;
 
     /**
-     * @param refuses whether there is no time for this asker
-     * @param opinion what to do about an address
+     * Creates the server for one request.
+     *
+     * @param refuses whether to reject this client's request for lack of resources
+     * @param opinion decides how to treat each address
      */
     public DialServer(boolean refuses, Function<Multiaddr, Opinion> opinion) {
         this.refuses = refuses;
@@ -66,7 +74,7 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> {
                 if (!over) {
-                    fail("ended-early", "whoever asked has not said all", env);
+                    fail("ended-early", "the AutoNAT client closed the stream before its request was complete", env);
                 }
             }
             case LayerInput.Tick() -> {
@@ -75,7 +83,7 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
                     dialNs = Env.NEVER;
                     ready(paid, env);
                 } else if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "whoever asked did not come to an end", env);
+                    fail("timeout", "the AutoNAT client did not complete its request in time", env);
                 }
             }
         }
@@ -100,19 +108,23 @@ public final class DialServer implements Machine<LayerInput, LayerOutput<DialOrd
                 if (unpaid == null) {
                     asked(request, env);
                 } else {
-                    fail("unexpected", "a second request instead of the data that was asked for", env);
+                    fail("unexpected", "the AutoNAT client sent a second request instead of dial data", env);
                 }
             }
             case DialMessage.Data(int bytes) -> paid(bytes, env);
             case DialMessage.Response _, DialMessage.DataRequest _ ->
-                fail("unexpected", "a client says what only servers say", env);
+                fail("unexpected", "the AutoNAT client sent a server message", env);
         }
     }
 
     private void paid(int bytes, Env<? super LayerOutput<DialOrder>> env) {
         DialOrder waits = unpaid;
         if (waits == null || (bytes < PIECE_BYTES_MIN && bytes < owedBytes)) {
-            fail("unexpected", "data that nobody asked for, or in crumbs", env);
+            fail(
+                    "unexpected",
+                    "the AutoNAT client sent dial data that was not requested, or in too small a message (" + bytes
+                            + " bytes)",
+                    env);
             return;
         }
         owedBytes -= bytes;

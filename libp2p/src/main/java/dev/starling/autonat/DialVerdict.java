@@ -4,19 +4,19 @@ import dev.starling.encoding.Multiaddr;
 import java.util.Optional;
 
 /**
- * What came of a question whether an address can be dialed.
+ * The result of an AutoNAT reachability check.
  *
- * @param outcome the answer
- * @param address which address it is about; empty where the server has tried none
+ * @param outcome the result of the server's dial
+ * @param address the address that the result applies to; empty if the server did not dial
  */
 public record DialVerdict(Outcome outcome, Optional<Multiaddr> address) {
-    /** What can come of it. */
+    /** The possible results of a check. */
     public enum Outcome {
-        /** It was dialed, and answered. */
+        /** The server dialed the address and connected. */
         REACHED,
-        /** It was dialed in vain. */
+        /** The server dialed the address and could not connect. */
         UNREACHABLE,
-        /** The server did not try: it has no time, or no way to dial such addresses. */
+        /** The server did not dial, because it is busy or does not support such addresses. */
         NOT_TRIED
     }
 }

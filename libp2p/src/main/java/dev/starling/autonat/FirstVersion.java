@@ -17,19 +17,19 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One stream of AutoNAT v1: {@code {1 type (0 DIAL, 1 DIAL_RESPONSE), 2 {1 {1 id, 2 addresses…}}, 3 {1 status, 2 text, 3 address}}}, a
- * question and an answer.
+ * One AutoNAT v1 stream, which carries one request and one response. Both have the format {@code {1 type (0 DIAL, 1
+ * DIAL_RESPONSE), 2 {1 {1 id, 2 addresses…}}, 3 {1 status, 2 text, 3 address}}}.
  *
- * @param <R> what the other side's message says
+ * @param <R> the decoded content of the remote peer's message
  */
 public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>> {
-    /** The id under which it is spoken. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/1.0.0";
 
     private static final long TIMEOUT_NS = 30_000_000_000L;
     private static final int BYTES_MAX = 8192;
     private static final int ADDRESSES_MAX = 16;
-    /** go-libp2p names all that it has, and the one that matters may stand anywhere. */
+    /** This limit is high because go-libp2p lists all its addresses, and the relevant one may be at any position. */
     private static final int ADDRESSES_READ_MAX = 128;
 
     private static final int OK = 0;
@@ -47,7 +47,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         this.read = read;
     }
 
-    /** Asks to be dialed at any of these. */
+    /** Creates the client side, which asks the server to dial any of {@code addresses}. */
     public static FirstVersion<DialVerdict> asking(PeerId self, List<Multiaddr> addresses) {
         ProtoWriter peer = new ProtoWriter().bytes(1, self.bytes());
         addresses.stream().limit(ADDRESSES_MAX).forEach(address -> peer.bytes(2, address.bytes()));
@@ -58,7 +58,10 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         return new FirstVersion<>(Optional.of(question), encoded -> about(addresses, verdict(encoded)));
     }
 
-    /** Servers also dial where they see the asker: success there says nothing of the addresses that were named. */
+    /**
+     * Discards a success at an address that was not requested. Servers also dial the client's observed address, and
+     * success there proves nothing about the requested ones.
+     */
     private static DialVerdict about(List<Multiaddr> named, DialVerdict verdict) {
         boolean elsewhere = verdict.address()
                 .flatMap(Multiaddr::withoutPeerId)
@@ -70,12 +73,15 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 : verdict;
     }
 
-    /** Waits to be asked by this peer; {@link #answer} is to be said from above. */
+    /**
+     * Creates the server side, which waits for a request from the given peer. The owner writes {@link #answer} from
+     * above.
+     */
     public static FirstVersion<List<Multiaddr>> answering(PeerId asker) {
         return new FirstVersion<>(Optional.empty(), encoded -> addresses(encoded, asker));
     }
 
-    /** An answer as it stands on the wire; without an address nothing was reached. */
+    /** Encodes a response for the wire. It contains an address only if the result has one. */
     public static ByteBuffer answer(DialVerdict verdict) {
         ProtoWriter response = new ProtoWriter()
                 .number(
@@ -99,7 +105,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 ProtoReader response = in.message();
                 while (response.next()) {
                     switch (response.field()) {
-                        // The status of success is a default, which some leave out.
+                        // OK is the Protobuf default value, so some implementations omit the status.
                         case 1 -> status = response.number();
                         case 3 -> address = readable(response.bytes(BYTES_MAX));
                         default -> response.skip();
@@ -119,7 +125,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             if (in.field() == 1 && in.number() != 0) {
-                throw new IllegalArgumentException("an answer in place of a question");
+                throw new IllegalArgumentException("expected an AutoNAT request but received a response");
             }
             if (in.field() == 2) {
                 ProtoReader dial = in.message();
@@ -138,7 +144,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
             switch (in.field()) {
                 case 1 -> {
                     if (!in.bytes(BYTES_MAX).equals(asker.bytes())) {
-                        throw new IllegalArgumentException("asks for somebody else to be dialed");
+                        throw new IllegalArgumentException("the AutoNAT request names a peer other than its sender");
                     }
                 }
                 case 2 -> {
@@ -190,13 +196,13 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> {
                 if (!over) {
-                    fail("ended-early", "the other side ended without a word", env);
+                    fail("ended-early", "the remote peer closed the AutoNAT stream without sending a message", env);
                 }
                 deadlineNs = Env.NEVER;
             }
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "the other side did not come to an end", env);
+                    fail("timeout", "the remote peer did not complete the AutoNAT exchange in time", env);
                 }
             }
         }

@@ -1,11 +1,12 @@
 /**
- * AutoNAT (libp2p specs, autonat): whether others can dial an address of ours, found out by asking them to.
+ * AutoNAT (libp2p specs, autonat): a peer learns whether its addresses are publicly reachable by asking other peers to
+ * dial them.
  *
  * <pre>
- *   v2   client ── DialRequest: addresses, nonce ──► server      takes the first that it can dial
- *        client ◄── DialDataRequest ── server                    where that is not where the client is seen:
- *        client ── 30 to 100 kB ──► server                       whoever wants others dialed pays for it
- *        client ◄══ dial-back: nonce ══ server                   over a connection of its own, from another port
+ *   v2   client ── DialRequest: addresses, nonce ──► server      the server selects the first address that it can dial
+ *        client ◄── DialDataRequest ── server                    only if that is not the client's observed IP address:
+ *        client ── 30 to 100 kB ──► server                       the dial data prevents amplification attacks
+ *        client ◄══ dial-back: nonce ══ server                   on a new connection, from another port
  *        client ◄── DialResponse ── server
  *   v1   client ── DIAL: addresses ──► server ── DIAL_RESPONSE ──► client
  * </pre>

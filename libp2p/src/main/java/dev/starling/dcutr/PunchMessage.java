@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code HolePunch {1 type (100 CONNECT, 300 SYNC), 2 addresses…}}.
+ * The DCUtR message {@code HolePunch {1 type (100 CONNECT, 300 SYNC), 2 addresses…}}.
  *
- * @param sync whether it is the signal to dial
- * @param addresses where the sender is seen from outside
+ * @param sync true for SYNC, the signal to dial; false for CONNECT
+ * @param addresses the sender's observed addresses
  */
 record PunchMessage(boolean sync, List<Multiaddr> addresses) {
-    /** The longest that others accept, in bytes. */
+    /** The maximum message size that other implementations accept, in bytes. */
     static final int BYTES_MAX = 4096;
 
     private static final int ADDRESSES_MAX = 16;
@@ -31,7 +31,11 @@ record PunchMessage(boolean sync, List<Multiaddr> addresses) {
         return out.toBytes();
     }
 
-    /** @throws IllegalArgumentException when it is no such message */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid HolePunch message
+     */
     static PunchMessage of(Bytes encoded) {
         long type = 0;
         List<Multiaddr> addresses = new ArrayList<>();
@@ -44,18 +48,18 @@ record PunchMessage(boolean sync, List<Multiaddr> addresses) {
             }
         }
         if (type != CONNECT && type != SYNC) {
-            throw new IllegalArgumentException("no message of hole punching has the type " + type);
+            throw new IllegalArgumentException("unknown HolePunch message type " + type);
         }
         return new PunchMessage(type == SYNC, addresses);
     }
 
-    /** An address of a kind that is not understood here cannot be dialed either. */
+    /** Decodes and adds an address. An unsupported one is skipped, because it could not be dialed. */
     private static void add(Bytes binary, List<Multiaddr> addresses) {
         if (addresses.size() < ADDRESSES_MAX && !binary.isEmpty() && binary.length() <= Multiaddr.BYTES_MAX) {
             try {
                 addresses.add(Multiaddr.of(binary));
             } catch (IllegalArgumentException unknown) {
-                // The others are none the worse for it.
+                // The other addresses are still usable.
             }
         }
     }

@@ -4,10 +4,10 @@ import dev.starling.encoding.Multiaddr;
 import java.util.List;
 
 /**
- * What two sides have agreed on.
+ * The result of a DCUtR exchange: the addresses to dial and the time to dial them.
  *
- * @param addresses where the other side says that it is seen; a stranger's word
- * @param waitNs how long from now until we dial, so that both do so at once
+ * @param addresses the observed addresses that the remote peer claims; they are not verified
+ * @param waitNs the delay before we dial, so that both peers dial simultaneously
  */
 public record PunchPlan(List<Multiaddr> addresses, long waitNs) {
     public PunchPlan {

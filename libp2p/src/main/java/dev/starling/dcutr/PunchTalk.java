@@ -10,12 +10,12 @@ import dev.starling.encoding.Multiaddr;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One stream of hole punching, on either side; ready with the plan at the moment from which it counts. */
+/** One DCUtR stream, on either side. It becomes ready with the plan, and the plan's delay counts from that moment. */
 public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPlan>> {
-    /** The id under which it is spoken. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/dcutr";
 
-    /** How long the whole may take. */
+    /** The timeout of the whole exchange. */
     public static final long TIMEOUT_NS = 15_000_000_000L;
 
     private final boolean starts;
@@ -32,12 +32,12 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
         this.own = List.copyOf(own);
     }
 
-    /** The side that was dialed over the relay: it opens the stream and measures the round trip. */
+    /** Creates the side that was dialed through the relay. It opens the stream and measures the RTT. */
     public static PunchTalk starting(List<Multiaddr> own) {
         return new PunchTalk(true, own);
     }
 
-    /** The side that has dialed over the relay. */
+    /** Creates the side that dialed through the relay. */
     public static PunchTalk answering(List<Multiaddr> own) {
         return new PunchTalk(false, own);
     }
@@ -58,17 +58,21 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
                 }
             }
             case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException("a DCUtR stream does not carry application data: " + from);
             case LayerInput.EndAbove() -> {}
             case LayerInput.EndBelow() -> {
                 if (!over) {
-                    fail("ended-early", "the other side ended before both had agreed", env);
+                    fail(
+                            "ended-early",
+                            "the remote peer closed the DCUtR stream before the exchange was complete",
+                            env);
                 }
                 deadlineNs = Env.NEVER;
             }
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "the other side did not agree in time", env);
+                    fail("timeout", "the remote peer did not complete the DCUtR exchange in time", env);
                 }
             }
         }
@@ -93,7 +97,12 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
 
     private void said(PunchMessage message, Env<? super LayerOutput<PunchPlan>> env) {
         if (message.sync() == (starts || !heard)) {
-            fail("unexpected", message.sync() ? "a SYNC that nobody waits for" : "a second CONNECT", env);
+            fail(
+                    "unexpected",
+                    message.sync()
+                            ? "the remote peer sent an unexpected SYNC"
+                            : "the remote peer sent a second CONNECT",
+                    env);
         } else if (starts) {
             say(new PunchMessage(true, List.of()), env);
             agreed(message.addresses(), (env.nowNs() - askedNs) / 2, env);

@@ -1,13 +1,13 @@
 /**
- * Direct connection upgrade through relay (libp2p specs, relay/DCUtR.md): two peers that are connected by way of a relay tell each
- * other where they are seen from outside, and dial each other at the same moment, so that each router lets the other side in.
+ * Direct Connection Upgrade through Relay (libp2p specs, relay/DCUtR.md). Two peers with a relayed connection exchange
+ * their observed addresses and dial each other simultaneously, so that each NAT admits the other peer's packets.
  *
  * <pre>
- *   B (was dialed)                     A (has dialed)
+ *   B (was dialed)                     A (dialed B)
  *     CONNECT, own addresses ────────────►
- *     ◄──────────── CONNECT, own addresses        B: so long is a round trip
- *     SYNC ───────────────────────────────►       A dials at once
- *     … half a round trip: B dials, too
+ *     ◄──────────── CONNECT, own addresses        B measures the RTT
+ *     SYNC ───────────────────────────────►       A dials immediately
+ *     … B dials after half an RTT
  * </pre>
  */
 @NullMarked

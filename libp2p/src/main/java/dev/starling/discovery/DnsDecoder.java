@@ -9,32 +9,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one DNS message (RFC 1035 §4.1). Work and result are bounded by the limits below whatever the bytes are:
- * compression pointers only ever go backwards, so they cannot loop. Records of other types and classes, and the
- * authority section, are checked for their form and left out.
+ * Decodes one DNS message (RFC 1035 §4.1). The limits below bound the work and the size of the result for any input.
+ * Compression pointers must point backwards, so they cannot loop. The authority section and records of unsupported
+ * types or classes are checked for well-formedness and skipped.
  */
 final class DnsDecoder {
-    /** The longest multicast DNS message (RFC 6762 §17). */
+    /** The maximum size of a multicast DNS message (RFC 6762 §17). */
     static final int BYTES_MAX = 9000;
 
     static final int QUESTIONS_MAX = 32;
     static final int RECORDS_MAX = 128;
     static final int STRINGS_MAX = 256;
-    /** In all names together: pointers let a few bytes stand for many labels, many times. */
+    /**
+     * The maximum number of labels in all names of a message. With compression, a few bytes can expand to many labels.
+     */
     static final int LABELS_MAX = 2048;
-    /** A chain of pointers as long as a name's labels could ever need. */
+    /** The maximum length of a pointer chain, which equals the maximum number of labels in a name. */
     private static final int POINTERS_MAX = 127;
 
     private static final int CLASS_IN = 1;
     private static final int CLASS_ANY = 255;
     private static final int TOP_BIT = 0x8000;
 
-    /** Why it is no message. */
+    /** Thrown if the input is not a valid DNS message. */
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
         Malformed(String message) {
-            // No stack trace: anybody can send these as fast as they like.
+            // The stack trace is omitted, because an attacker can trigger this exception at a high rate.
             super(message, null, false, false);
         }
     }
@@ -49,13 +51,13 @@ final class DnsDecoder {
     }
 
     /**
-     * The message that {@code data} is.
+     * Decodes a message.
      *
-     * @throws Malformed when it is none, or over a limit
+     * @throws Malformed if {@code data} is not a valid message or exceeds a limit
      */
     static DnsMessage decode(byte[] data) throws Malformed {
         if (data.length > BYTES_MAX) {
-            throw new Malformed("a message has at most " + BYTES_MAX + " bytes, not " + data.length);
+            throw new Malformed("the message has " + data.length + " bytes; the limit is " + BYTES_MAX);
         }
         return new DnsDecoder(data).message();
     }
@@ -66,8 +68,8 @@ final class DnsDecoder {
         int questionCount = u16();
         int[] counts = {u16(), u16(), u16()};
         if (questionCount > QUESTIONS_MAX || counts[0] + counts[1] + counts[2] > RECORDS_MAX) {
-            throw new Malformed("too much in one message: " + questionCount + " questions, " + Arrays.toString(counts)
-                    + " records");
+            throw new Malformed("too many entries in one message: " + questionCount + " questions, "
+                    + Arrays.toString(counts) + " records");
         }
         List<DnsMessage.Question> questions = new ArrayList<>();
         for (int i = 0; i < questionCount; i++) {
@@ -104,7 +106,7 @@ final class DnsDecoder {
                     isIn(rrClass) ? record(name, type, (rrClass & TOP_BIT) != 0, Math.max(0, ttl), end) : null;
             if (record != null) {
                 if (at != end) {
-                    throw new Malformed("a record of type " + type + " is not as long as it says");
+                    throw new Malformed("a record of type " + type + " does not match its length field");
                 }
                 records.add(record);
             }
@@ -139,7 +141,7 @@ final class DnsDecoder {
                 throw new Malformed("a TXT string reaches beyond its record");
             }
             if (length > 0) {
-                // RFC 6763 §6.4: an empty string says nothing.
+                // RFC 6763 §6.4: empty strings are ignored.
                 all.add(Bytes.of(in, at, length));
             }
             at += length;
@@ -159,7 +161,8 @@ final class DnsDecoder {
             if ((length & 0xc0) == 0xc0) {
                 int target = (length & 0x3f) << 8 | byteAt(position++);
                 resume = resume < 0 ? position : resume;
-                // RFC 1035 §4.1.4: to a prior occurrence. Each lies before the last, so the chain ends.
+                // RFC 1035 §4.1.4: a pointer refers to a prior occurrence. Each target precedes the previous one, so
+                // the chain ends.
                 if (target >= before) {
                     throw new Malformed("a compression pointer does not point backwards");
                 }

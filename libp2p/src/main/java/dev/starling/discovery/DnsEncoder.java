@@ -6,21 +6,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes one DNS message (RFC 1035 §4.1), names compressed. */
+/** Encodes one DNS message (RFC 1035 §4.1) with name compression. */
 final class DnsEncoder {
     private static final int CLASS_IN = 1;
     private static final int TOP_BIT = 0x8000;
-    /** What 14 bits of a pointer can reach. */
+    /** The highest offset that the 14 bits of a compression pointer can address. */
     private static final int POINTER_MAX = 0x3fff;
 
     private byte[] out = new byte[512];
     private int at;
-    /** Where a name, or the end of one, was written. Only asked, never listed. */
+    /**
+     * The offset of each name and name suffix written so far. The map is never iterated, so its order does not matter.
+     */
     private final Map<List<String>, Integer> names = new HashMap<>();
 
     private DnsEncoder() {}
 
-    /** The bytes of {@code message}. */
+    /** Returns the wire format of {@code message}. */
     static byte[] encode(DnsMessage message) {
         DnsEncoder encoder = new DnsEncoder();
         encoder.u16(message.id());
@@ -54,7 +56,7 @@ final class DnsEncoder {
                 u16(0);
                 u16(0);
                 u16(srv.port());
-                // RFC 2782: not compressed, since not every reader expects it here.
+                // RFC 2782: the target is not compressed, because not every decoder expects compression here.
                 plainName(srv.target());
             }
             case DnsRecord.Address address -> bytes(address.ip().toArray());
@@ -66,7 +68,7 @@ final class DnsEncoder {
 
     private void strings(List<Bytes> strings) {
         if (strings.isEmpty()) {
-            // RFC 6763 §6.1: a record without strings has one empty string.
+            // RFC 6763 §6.1: an empty TXT record contains one empty string.
             u8(0);
         }
         for (Bytes string : strings) {

@@ -3,12 +3,12 @@ package dev.starling.discovery;
 import java.util.List;
 
 /**
- * A DNS message (RFC 1035 §4.1) as multicast DNS uses it.
+ * A DNS message (RFC 1035 §4.1), as used by multicast DNS.
  *
- * @param id 0 in what is multicast
- * @param flags the second 16 bits of the header, see the constants
- * @param answers in a query the answers that the asker knows already (RFC 6762 §7.1)
- * @param additionals what the answers will make others ask for next
+ * @param id the query identifier, which is 0 in multicast messages
+ * @param flags the second 16-bit word of the header; see the constants
+ * @param answers the answer section; in a query, the querier's known answers (RFC 6762 §7.1)
+ * @param additionals the additional section, with the records that a querier would request next
  */
 record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> answers, List<DnsRecord> additionals) {
     static final int RESPONSE = 0x8000;
@@ -18,9 +18,9 @@ record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> a
     static final int RCODE = 0x000f;
 
     /**
-     * What is asked for.
+     * An entry of the question section.
      *
-     * @param unicast whether a unicast answer is welcome (RFC 6762 §5.4)
+     * @param unicast whether the querier accepts a unicast response (RFC 6762 §5.4)
      */
     record Question(DnsName name, int type, boolean unicast) {
         boolean asks(int wanted) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A domain name: labels of 1…63 bytes, at most 255 bytes on the wire (RFC 1035 §2.3.4). Labels are kept in lower case,
- * as names that differ only so are the same (§2.3.3); each char is one byte, whatever it means.
+ * A domain name with labels of 1 to 63 bytes and at most 255 bytes on the wire (RFC 1035 §2.3.4). Labels are stored in
+ * lower case, because names are case-insensitive (§2.3.3). Each char holds one uninterpreted byte.
  */
 record DnsName(List<String> labels) implements Comparable<DnsName> {
     static final int LABEL_BYTES_MAX = 63;
@@ -16,23 +16,24 @@ record DnsName(List<String> labels) implements Comparable<DnsName> {
         List<String> lower = new ArrayList<>(labels.size());
         for (String label : labels) {
             if (label.isEmpty() || label.length() > LABEL_BYTES_MAX) {
-                throw new IllegalArgumentException("a label has 1…63 bytes, not " + label.length());
+                throw new IllegalArgumentException("a DNS label must have 1 to 63 bytes, not " + label.length());
             }
             wire += 1 + label.length();
             lower.add(lower(label));
         }
         if (wire > WIRE_BYTES_MAX) {
-            throw new IllegalArgumentException("a domain name has at most 255 bytes, not " + wire);
+            throw new IllegalArgumentException("a domain name must have at most 255 bytes, not " + wire);
         }
         labels = List.copyOf(lower);
     }
 
-    /** ASCII only: the letters of other bytes are nobody's business (RFC 4343 §2). */
+    /** Converts a label to lower case. Case-insensitivity applies only to ASCII letters (RFC 4343 §2). */
     private static String lower(String label) {
         for (int i = 0; i < label.length(); i++) {
             char c = label.charAt(i);
             if (c > 0xff) {
-                throw new IllegalArgumentException("a label holds bytes, not the character " + (int) c);
+                throw new IllegalArgumentException(
+                        "a DNS label must consist of single bytes, but contains the character code " + (int) c);
             }
             if (c >= 'A' && c <= 'Z') {
                 char[] out = label.toCharArray();
@@ -45,13 +46,13 @@ record DnsName(List<String> labels) implements Comparable<DnsName> {
         return label;
     }
 
-    /** From dotted text; a dot at the end is permitted, one within a label is not possible. */
+    /** Parses dotted text. A trailing dot is permitted; a dot within a label cannot be expressed. */
     static DnsName of(String dotted) {
         String text = dotted.endsWith(".") ? dotted.substring(0, dotted.length() - 1) : dotted;
         return new DnsName(text.isEmpty() ? List.of() : List.of(text.split("\\.", -1)));
     }
 
-    /** This name below {@code parent}: {@code label.parent}. */
+    /** Returns the name {@code label.parent}. */
     static DnsName under(String label, DnsName parent) {
         List<String> all = new ArrayList<>();
         all.add(label);
@@ -59,7 +60,7 @@ record DnsName(List<String> labels) implements Comparable<DnsName> {
         return new DnsName(all);
     }
 
-    /** Whether this is one label below {@code parent}. */
+    /** Returns whether this name is exactly one label below {@code parent}. */
     boolean isChildOf(DnsName parent) {
         return labels.size() == parent.labels.size() + 1
                 && labels.subList(1, labels.size()).equals(parent.labels);

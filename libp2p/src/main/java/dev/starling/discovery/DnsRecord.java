@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import java.util.List;
 
-/** A resource record of class IN (RFC 1035 §3.2.1), of the kinds that are used here. */
+/** A DNS resource record of class IN (RFC 1035 §3.2.1). Only the types that mDNS discovery needs are represented. */
 sealed interface DnsRecord {
     int A = 1;
     int PTR = 12;
@@ -13,19 +13,19 @@ sealed interface DnsRecord {
     int SRV = 33;
     int ANY = 255;
 
-    /** Whom it is about. */
+    /** Returns the owner name. */
     DnsName name();
 
-    /** Seconds for which it may be believed, 0…2³¹-1; 0 takes it back (RFC 6762 §10.1). */
+    /** Returns the TTL in seconds, from 0 to 2³¹-1. A TTL of 0 withdraws the record (RFC 6762 §10.1). */
     int ttlS();
 
-    /** Whether it replaces what was said before (the cache-flush bit, RFC 6762 §10.2). */
+    /** Returns the cache-flush bit: whether this record replaces earlier ones (RFC 6762 §10.2). */
     boolean flush();
 
-    /** Its type's number. */
+    /** Returns the numeric record type. */
     int type();
 
-    /** {@code target} is one of what {@code name} stands for. */
+    /** A PTR record, which points from {@code name} to {@code target}. */
     record Ptr(DnsName name, int ttlS, boolean flush, DnsName target) implements DnsRecord {
         @Override
         public int type() {
@@ -33,7 +33,7 @@ sealed interface DnsRecord {
         }
     }
 
-    /** Strings of at most 255 bytes each. */
+    /** A TXT record, which holds strings of at most 255 bytes each. */
     record Txt(DnsName name, int ttlS, boolean flush, List<Bytes> strings) implements DnsRecord {
         static final int STRING_BYTES_MAX = 255;
 
@@ -41,7 +41,8 @@ sealed interface DnsRecord {
             strings = List.copyOf(strings);
             for (Bytes string : strings) {
                 if (string.length() > STRING_BYTES_MAX) {
-                    throw new IllegalArgumentException("a TXT string has at most 255 bytes, not " + string.length());
+                    throw new IllegalArgumentException(
+                            "a TXT string must have at most 255 bytes, not " + string.length());
                 }
             }
         }
@@ -52,7 +53,7 @@ sealed interface DnsRecord {
         }
     }
 
-    /** Where a service is (RFC 2782). */
+    /** An SRV record, which gives the host and port of a service (RFC 2782). */
     record Srv(DnsName name, int ttlS, boolean flush, int port, DnsName target) implements DnsRecord {
         @Override
         public int type() {
@@ -60,7 +61,7 @@ sealed interface DnsRecord {
         }
     }
 
-    /** A or AAAA. */
+    /** An A or AAAA record. */
     record Address(DnsName name, int ttlS, boolean flush, IpAddress ip) implements DnsRecord {
         @Override
         public int type() {

@@ -1,15 +1,16 @@
 package dev.starling.discovery;
 
 /**
- * Caps on one resolution, so that a name's owner can neither send us round in circles nor make us ask others at length.
+ * The limits of one resolution. They prevent the owner of a name from causing endless recursion or an excessive number
+ * of lookups.
  *
- * @param depthMost names that lead to names, one after the other; js-libp2p stops at 32
- * @param lookupsMost questions in all
- * @param parallel questions at once
- * @param valuesPerAnswer read of one answer
- * @param addressesMost looked at in all
- * @param resultsMost in the end
- * @param timeoutNs for the whole
+ * @param depthMost the maximum recursion depth for names that refer to other names; js-libp2p stops at 32
+ * @param lookupsMost the maximum total number of DNS lookups
+ * @param parallel the maximum number of concurrent lookups
+ * @param valuesPerAnswer the maximum number of records read from one response
+ * @param addressesMost the maximum total number of addresses examined
+ * @param resultsMost the maximum number of addresses returned
+ * @param timeoutNs the timeout of the whole resolution
  */
 public record DnsaddrConfig(
         int depthMost,
@@ -19,6 +20,6 @@ public record DnsaddrConfig(
         int addressesMost,
         int resultsMost,
         long timeoutNs) {
-    /** Enough for the public bootstrap lists, which need about 20 lookups and give about 40 addresses. */
+    /** Limits that suffice for the public bootstrap lists, which need about 20 lookups and yield about 40 addresses. */
     public static final DnsaddrConfig DEFAULT = new DnsaddrConfig(32, 100, 8, 64, 512, 128, 15_000_000_000L);
 }

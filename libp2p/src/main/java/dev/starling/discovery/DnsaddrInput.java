@@ -4,31 +4,31 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import java.util.List;
 
-/** What comes into a {@link DnsaddrMachine}. */
+/** An input of a {@link DnsaddrMachine}. */
 public sealed interface DnsaddrInput {
-    /** Find the addresses that {@code address} stands for; the first input. */
+    /** Starts the resolution of {@code address}. This is the first input. */
     record Ask(Multiaddr address) implements DnsaddrInput {}
 
-    /** The TXT records of a lookup, the strings of each joined. */
+    /** The TXT records that a lookup returned, each with its strings concatenated. */
     record Texts(int lookup, List<String> texts) implements DnsaddrInput {
         public Texts {
             texts = List.copyOf(texts);
         }
     }
 
-    /** The A or AAAA records of a lookup. */
+    /** The A or AAAA records that a lookup returned. */
     record Addresses(int lookup, List<IpAddress> ips) implements DnsaddrInput {
         public Addresses {
             ips = List.copyOf(ips);
         }
     }
 
-    /** There is no such name, or nobody who knows. */
+    /** A lookup failed, because the name does not exist or no name server responded. */
     record NoAnswer(int lookup, String reason) implements DnsaddrInput {}
 
-    /** Nobody wants to know any more: no {@link DnsaddrOutput.Done} will come. */
+    /** Cancels the resolution. No {@link DnsaddrOutput.Done} follows. */
     record Cancel() implements DnsaddrInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements DnsaddrInput {}
 }

@@ -14,24 +14,25 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what one address stands for that begins with {@code /dnsaddr}, {@code /dns}, {@code /dns4} or {@code /dns6}
- * (libp2p addressing). Any other address stands for itself.
+ * Resolves one multiaddr that begins with {@code /dnsaddr}, {@code /dns}, {@code /dns4} or {@code /dns6} (libp2p
+ * addressing). Any other address resolves to itself.
  *
- * <p>Order: {@link DnsaddrInput.Ask}; then a {@link DnsaddrOutput.Lookup} wants one answer each; {@link
- * DnsaddrOutput.Done} is the last output. No question is asked twice, so names that lead to each other come to an end.
+ * <p>The first input is {@link DnsaddrInput.Ask}. The driver answers each {@link DnsaddrOutput.Lookup} once, and
+ * {@link DnsaddrOutput.Done} is the last output. No lookup is repeated, so names that refer to each other do not cause
+ * a loop.
  */
 public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput> {
     private static final int PROBLEMS_MAX = 16;
 
     private record Question(DnsaddrOutput.Kind kind, String name) {}
 
-    /** An address that waits for an answer. */
+    /** An address that is waiting for the result of a lookup. */
     private record Asker(NamedAddress address, int depth) {}
 
-    /** A question and, in the end, its answer. */
+    /** The state of one lookup: the addresses that depend on it and, eventually, its result. */
     private static final class Pending {
         final List<Asker> askers = new ArrayList<>();
-        /** Null as long as there is none. */
+        /** The result, or null until it has arrived. */
         @Nullable
         DnsaddrInput answer;
     }
@@ -48,12 +49,12 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
     private boolean done;
     private long deadlineNs = Env.NEVER;
 
-    /** Whether this address begins with a name. */
+    /** Returns whether {@code address} begins with a DNS name. */
     public static boolean isNamed(Multiaddr address) {
         return NamedAddress.of(address).isPresent();
     }
 
-    /** A resolution that waits for its question. */
+    /** Creates a resolver that waits for {@link DnsaddrInput.Ask}. */
     public DnsaddrMachine(DnsaddrConfig config) {
         this.config = config;
     }
@@ -66,7 +67,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         switch (input) {
             case DnsaddrInput.Ask(Multiaddr address) -> {
                 if (begun) {
-                    throw new IllegalStateException("this resolution has its question already");
+                    throw new IllegalStateException("this resolution has already been started");
                 }
                 begun = true;
                 deadlineNs = env.nowNs() + config.timeoutNs();
@@ -108,10 +109,10 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         asked.clear();
     }
 
-    /** An address that was asked for, or found in an answer. */
+    /** Resolves an address that was requested or that was found in a response. */
     private void take(Multiaddr address, int depth) {
         if (!seen.contains(address) && seen.size() >= config.addressesMost()) {
-            problem(address.toString(), "left out: more than " + config.addressesMost() + " addresses");
+            problem(address.toString(), "skipped: more than " + config.addressesMost() + " addresses");
         } else if (seen.add(address)) {
             NamedAddress.of(address).ifPresentOrElse(named -> ask(new Asker(named, depth)), () -> result(address));
         }
@@ -121,18 +122,18 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         if (results.size() < config.resultsMost()) {
             results.add(address);
         } else {
-            problem(address.toString(), "left out: more than " + config.resultsMost() + " results");
+            problem(address.toString(), "skipped: more than " + config.resultsMost() + " results");
         }
     }
 
     private void ask(Asker asker) {
         NamedAddress address = asker.address();
         if (asker.depth() > config.depthMost()) {
-            problem(address.question(), "left out: more than " + config.depthMost() + " names lead to it");
+            problem(address.question(), "skipped: recursion deeper than " + config.depthMost() + " names");
             return;
         }
         if (!address.askable()) {
-            problem(address.question(), "longer than a domain name can be");
+            problem(address.question(), "the name exceeds the maximum length of a domain name");
             return;
         }
         for (DnsaddrOutput.Kind kind : address.kinds()) {
@@ -140,7 +141,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
             Pending pending = questions.get(question);
             if (pending == null) {
                 if (questions.size() >= config.lookupsMost()) {
-                    problem(question.name(), "left out: more than " + config.lookupsMost() + " lookups");
+                    problem(question.name(), "skipped: more than " + config.lookupsMost() + " lookups");
                     continue;
                 }
                 pending = new Pending();
@@ -158,14 +159,14 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         Question question = asked.remove(lookup);
         Pending pending = question == null ? null : questions.get(question);
         if (question == null || pending == null) {
-            // Abandoned, or answered before.
+            // The lookup was abandoned or has already been answered.
             return;
         }
         if (answer instanceof DnsaddrInput.NoAnswer(int number, String reason)) {
             problem(question.name(), reason);
         }
         pending.answer = answer;
-        // Answers can bring further askers of the same question, which find the answer there.
+        // Using the result can add waiters for the same lookup. They find the result in the entry.
         List.copyOf(pending.askers).forEach(asker -> use(answer, asker));
     }
 

@@ -3,27 +3,31 @@ package dev.starling.discovery;
 import dev.starling.encoding.Multiaddr;
 import java.util.List;
 
-/** What a {@link DnsaddrMachine} puts out. */
+/** An output of a {@link DnsaddrMachine}. */
 public sealed interface DnsaddrOutput {
-    /** A kind of record. */
+    /** A DNS record type. */
     enum Kind {
         TXT,
         A,
         AAAA
     }
 
-    /** Ask the domain name system. Each number is answered once, by any of the three answers. */
+    /**
+     * Requests a DNS lookup. The driver answers each lookup number once, with {@link DnsaddrInput.Texts},
+     * {@link DnsaddrInput.Addresses} or {@link DnsaddrInput.NoAnswer}.
+     */
     record Lookup(int lookup, Kind kind, String name) implements DnsaddrOutput {}
 
-    /** The answer to this lookup is of no use any more. */
+    /** Cancels a lookup whose result is no longer needed. */
     record Abandon(int lookup) implements DnsaddrOutput {}
 
     /**
-     * The end.
+     * The result of the resolution.
      *
-     * @param addresses without names, in the order in which they were found; may be private ones, which whoever dials
-     *     judges as it judges any
-     * @param problems what could not be found or was left out, for people; also when there are addresses
+     * @param addresses the resolved addresses, in the order in which they were found. They may be private; the dialer
+     *     applies its usual address rules to them
+     * @param problems human-readable descriptions of the lookups that failed and the entries that were skipped; there
+     *     may be some even if addresses were found
      */
     record Done(List<Multiaddr> addresses, List<String> problems) implements DnsaddrOutput {
         public Done {

@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Which addresses belong into multicast DNS, and how they stand in a TXT string: {@code dnsaddr=…/p2p/ID}. */
+/**
+ * Selects the addresses that may appear in multicast DNS, and converts them to and from TXT strings of the form
+ * {@code dnsaddr=…/p2p/ID}.
+ */
 final class LocalAddresses {
     static final String PREFIX = "dnsaddr=";
 
@@ -16,7 +19,10 @@ final class LocalAddresses {
 
     private LocalAddresses() {}
 
-    /** The TXT string that announces {@code address} of peer {@code self}; empty when it is too long for one. */
+    /**
+     * Returns the TXT string that announces {@code address} for the peer {@code self}, or empty if it would be too
+     * long.
+     */
     static Optional<String> announcement(Multiaddr address, PeerId self) {
         String text;
         try {
@@ -29,7 +35,7 @@ final class LocalAddresses {
                 : Optional.empty();
     }
 
-    /** The address in a TXT string; empty when it holds none, or one that leads to no peer. */
+    /** Returns the address in a TXT string, or empty if the address is invalid or has no peer id. */
     static Optional<Multiaddr> parse(String text) {
         if (!PRINTABLE.matcher(text).matches()) {
             return Optional.empty();
@@ -43,9 +49,9 @@ final class LocalAddresses {
     }
 
     /**
-     * Whether {@code address} may be announced on {@code link}, or believed when a neighbour there announces it.
+     * Returns whether {@code address} may be announced on {@code link}, or accepted from a neighbour on that link.
      *
-     * @param sameMachine whether it is an address of this machine: loopback is then of use
+     * @param sameMachine whether the announcement comes from this machine, in which case loopback addresses are usable
      */
     static boolean permitted(Multiaddr address, MdnsLink link, boolean sameMachine, boolean publicToo) {
         Multiaddr.Component first = address.components().getFirst();
@@ -63,7 +69,9 @@ final class LocalAddresses {
         return publicToo || host.isPrivate() || link.isNeighbour(host);
     }
 
-    /** fe80::/10 leads nowhere without a zone, and a zone has a meaning on one machine only. */
+    /**
+     * Tests for fe80::/10. Such an address is unusable without a zone, and a zone is meaningful only on one machine.
+     */
     private static boolean isLinkLocal6(IpAddress ip) {
         return !ip.v4() && (ip.high() >>> 54) == 0x3fa;
     }

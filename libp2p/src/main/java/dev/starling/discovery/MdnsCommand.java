@@ -5,34 +5,34 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import java.util.List;
 
-/** What the application or the world wants of an {@link MdnsMachine}. */
+/** A command from the application or the driver to an {@link MdnsMachine}. */
 public sealed interface MdnsCommand {
     /**
-     * An own address on a link and the addresses that are neighbours by it.
+     * A local address on a link, with the prefix length that defines its subnet.
      *
-     * @param prefixBits 0…32 or 0…128
+     * @param prefixBits 0 to 32 for IPv4, 0 to 128 for IPv6
      */
     record Subnet(IpAddress own, int prefixBits) {
         public Subnet {
             int bits = own.v4() ? 32 : 128;
             if (prefixBits < 0 || prefixBits > bits) {
                 throw new IllegalArgumentException(
-                        "a prefix of " + own + " has 0…" + bits + " bits, not " + prefixBits);
+                        "the prefix length of " + own + " must be 0 to " + bits + " bits, not " + prefixBits);
             }
         }
 
-        /** Whether {@code ip} lies in the subnet. */
+        /** Returns whether {@code ip} lies in the subnet. */
         public boolean contains(IpAddress ip) {
             return new dev.starling.core.Subnet(own, prefixBits).contains(ip);
         }
     }
 
     /**
-     * Socket {@code socket} has joined the group on one interface; queries and announcements begin there. Again for the
-     * same socket: its subnets have changed.
+     * Reports that {@code socket} has joined the multicast group on one interface, and starts queries and announcements
+     * there. Repeating the command for the same socket updates its subnets.
      *
-     * @param group where to send, such as 224.0.0.251:5353
-     * @param subnets the interface's own addresses; who is in none of them is no neighbour
+     * @param group the destination of all messages, such as 224.0.0.251:5353
+     * @param subnets the addresses of the interface; they define which senders count as on-link
      */
     record Attach(int socket, Endpoint group, List<Subnet> subnets) implements MdnsCommand {
         public Attach {
@@ -40,12 +40,13 @@ public sealed interface MdnsCommand {
         }
     }
 
-    /** The socket is gone, and with it the peers seen there. */
+    /** Removes a socket, together with the peers that were discovered through it. */
     record Detach(int socket) implements MdnsCommand {}
 
     /**
-     * From now on these are the peer's own addresses, with or without {@code /p2p}. Wildcards are of no use to others:
-     * the world puts the interfaces' addresses in their place. What the configuration does not permit is left out.
+     * Replaces the local peer's addresses, which may or may not end in {@code /p2p}. Wildcard addresses are useless to
+     * other peers, so the driver substitutes the interface addresses. Addresses that the configuration does not permit
+     * are not announced.
      */
     record Addresses(List<Multiaddr> own) implements MdnsCommand {
         public Addresses {
@@ -53,6 +54,6 @@ public sealed interface MdnsCommand {
         }
     }
 
-    /** Say goodbye on every link; nothing is sent or told afterwards. */
+    /** Sends a goodbye on every link. The machine produces no output afterwards. */
     record Stop() implements MdnsCommand {}
 }

@@ -1,23 +1,23 @@
 package dev.starling.discovery;
 
 /**
- * Every number of multicast DNS. Times in nanoseconds unless their names say otherwise.
+ * The configuration of multicast DNS. Times are in nanoseconds unless the name gives another unit.
  *
- * @param service the first label of the service's name, {@code _p2p}; in a private network {@code _p2p-} and its
- *     fingerprint in hexadecimal (discovery/mdns.md, Definitions)
- * @param publicAddresses whether addresses outside of the private ranges and of the link's subnets are announced, and
- *     believed; off, as mDNS is for the local link (discovery/mdns.md, Issues)
+ * @param service the first label of the service name: {@code _p2p}, or in a private network {@code _p2p-} followed by
+ *     the network's fingerprint in hexadecimal (discovery/mdns.md, Definitions)
+ * @param publicAddresses whether addresses outside the private ranges and the link's subnets are announced and
+ *     accepted. It is off by default, because mDNS is meant for the local link (discovery/mdns.md, Issues)
  */
 public record MdnsConfig(String service, boolean publicAddresses, Timers timers, Limits limits) {
     private static final long MS = 1_000_000L;
 
-    /** As the specifications say. */
+    /** The values from the specifications. */
     public static final MdnsConfig DEFAULT = new MdnsConfig("_p2p", false, Timers.DEFAULT, Limits.DEFAULT);
 
     public MdnsConfig {
         if (service.isEmpty() || service.length() > DnsName.LABEL_BYTES_MAX || service.indexOf('.') >= 0) {
             throw new IllegalArgumentException(
-                    "a service is one label of 1…63 characters such as _p2p, not \"" + service + "\"");
+                    "the mDNS service must be one label of 1 to 63 characters, such as _p2p, not \"" + service + "\"");
         }
     }
 
@@ -38,17 +38,20 @@ public record MdnsConfig(String service, boolean publicAddresses, Timers timers,
     }
 
     /**
-     * Periods.
+     * The delays, intervals and TTLs of multicast DNS.
      *
-     * @param delayMin of answers and of first queries, so that not all speak at once: 20 ms (RFC 6762 §6, §5.2)
-     * @param delayMax 120 ms
-     * @param moreKnownMin how long to wait for the rest of a truncated query: 400 ms (§7.2)
-     * @param moreKnownMax 500 ms
-     * @param queryFirst between the first two queries: 1 s (§5.2), then twice as long each time
-     * @param queryMost between later queries: 60 s; §5.2 permits an hour, but peers that come up in silence are to be found
-     * @param spacing between two multicasts of the same record on one link: 1 s (§6); also between announcements (§8.3)
-     * @param ttlS of own records: 120 s, which §10 recommends for names of hosts, and js-libp2p uses
-     * @param ttlMostS of others' records; longer ones are cut
+     * @param delayMin the minimum random delay of responses and first queries, which avoids collisions: 20 ms (RFC 6762
+     *     §6, §5.2)
+     * @param delayMax the maximum of that delay: 120 ms
+     * @param moreKnownMin the minimum time to wait for the rest of a truncated query: 400 ms (§7.2)
+     * @param moreKnownMax the maximum of that time: 500 ms
+     * @param queryFirst the interval between the first two queries: 1 s (§5.2); it doubles with each query
+     * @param queryMost the maximum query interval: 60 s. §5.2 permits an hour, but peers that start without an
+     *     announcement should still be found
+     * @param spacing the minimum interval between two multicasts of the same record on one link: 1 s (§6); also the
+     *     interval between announcements (§8.3)
+     * @param ttlS the TTL of our records: 120 s, which §10 recommends for host names and js-libp2p uses
+     * @param ttlMostS the maximum TTL of received records; longer TTLs are reduced to it
      */
     public record Timers(
             long delayMin,
@@ -65,18 +68,20 @@ public record MdnsConfig(String service, boolean publicAddresses, Timers timers,
     }
 
     /**
-     * Caps on everything that grows or is repeated.
+     * The size and rate limits of multicast DNS.
      *
-     * @param links attached sockets
-     * @param ownAddresses announced
-     * @param packetBytes of one message sent, without IP and UDP headers: below Ethernet's 1,500 with room for IPv6 (§17)
-     * @param peers known at once
-     * @param peersPerSource of these, from one address: several may run on one machine
-     * @param sourcesPerPeer addresses from which one peer is heard: its own, on each link
-     * @param addressesPerPeer believed from each source, and told
-     * @param datagramsPerSecond read from one source; twice as many at once
-     * @param linkDatagramsPerSecond read from one link; half as many from this machine's own other peers
-     * @param sources whose rates are remembered
+     * @param links the maximum number of attached sockets
+     * @param ownAddresses the maximum number of local addresses announced
+     * @param packetBytes the maximum size of a sent message without IP and UDP headers; it leaves room for an IPv6
+     *     header within Ethernet's 1,500 bytes (§17)
+     * @param peers the maximum number of cached peers
+     * @param peersPerSource the maximum number of peers from one source address; several may run on one machine
+     * @param sourcesPerPeer the maximum number of source addresses for one peer, which may send from each of its links
+     * @param addressesPerPeer the maximum number of a peer's addresses that are accepted from each source, and that are
+     *     reported
+     * @param datagramsPerSecond the rate limit for one source; the burst size is twice as large
+     * @param linkDatagramsPerSecond the rate limit for one link; other peers on this machine may use half of it
+     * @param sources the maximum number of sources whose rates are tracked
      */
     public record Limits(
             int links,

@@ -4,12 +4,14 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import java.util.List;
 
-/** What an {@link MdnsMachine} has to tell. Nothing of it is proven: whoever dials checks the peer id. */
+/**
+ * An event from an {@link MdnsMachine}. The information is not authenticated, so the dialer must verify the peer id.
+ */
 public sealed interface MdnsEvent {
     /**
-     * A peer of the local network, or news of it.
+     * A peer on the local network was discovered, or its addresses have changed.
      *
-     * @param addresses all that are valid now, each ending in {@code /p2p} and this id; never empty
+     * @param addresses all currently valid addresses, each ending in {@code /p2p} and this peer id; never empty
      */
     record Found(PeerId peer, List<Multiaddr> addresses) implements MdnsEvent {
         public Found {
@@ -17,6 +19,6 @@ public sealed interface MdnsEvent {
         }
     }
 
-    /** The peer has said goodbye, or was silent for as long as its records were valid. */
+    /** The peer has sent a goodbye, or its records have expired. */
     record Lost(PeerId peer) implements MdnsEvent {}
 }

@@ -10,13 +10,18 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One interface and family: who is a neighbour there, and when to ask, answer and announce. */
+/**
+ * The mDNS state of one interface and address family: its subnets and the timers for queries, responses and
+ * announcements.
+ */
 final class MdnsLink {
-    /** An answer that waits a little, so that not all answer at once and one answer serves several who ask. */
+    /**
+     * A delayed response. The delay avoids collisions between responders and lets one response serve several queriers.
+     */
     private static final class Waiting {
         final Set<OwnRecords.Part> parts = EnumSet.noneOf(OwnRecords.Part.class);
         long dueNs;
-        /** The only one who asked, as long as there is only one. */
+        /** The querier, as long as there is only one and further known answers from it may cancel the response. */
         @Nullable
         Endpoint sole;
     }
@@ -26,7 +31,7 @@ final class MdnsLink {
     final int socket;
     final Endpoint group;
     final TokenBucket budget;
-    /** Whether others may hold records of ours. */
+    /** Whether we have sent records on this link, so that other hosts may have cached them. */
     boolean spoken;
 
     private final MdnsConfig.Timers timers;
@@ -37,7 +42,7 @@ final class MdnsLink {
     private long queryNs = Env.NEVER;
     private long queryInterval;
     private boolean skippedQuery;
-    /** Before the first answer: long enough ago. */
+    /** The time of the last response. The initial value is early enough not to delay the first one. */
     private long answeredNs;
 
     MdnsLink(int socket, Endpoint group, MdnsConfig config, long nowNs) {
@@ -48,7 +53,7 @@ final class MdnsLink {
         answeredNs = nowNs - timers.spacing();
     }
 
-    /** So many a second, twice as many at once. */
+    /** Returns a rate limiter with the given rate and a burst size of twice that. */
     static TokenBucket budgetOf(int perSecond) {
         return TokenBucket.perSecond(perSecond, 2L * perSecond);
     }
@@ -65,7 +70,7 @@ final class MdnsLink {
         return subnets.stream().anyMatch(subnet -> subnet.own().equals(ip));
     }
 
-    /** RFC 6762 §11: in one of the link's subnets, or of the ranges that no router forwards. */
+    /** Returns whether {@code ip} is on-link: in one of the link's subnets or in a link-local range (RFC 6762 §11). */
     boolean isNeighbour(IpAddress ip) {
         boolean linkLocal = ip.v4() ? ip.low() >>> 16 == 0xa9fe : ip.high() >>> 54 == 0x3fa;
         return (linkLocal && ip.v4() == group.ip().v4()) || subnets.stream().anyMatch(subnet -> subnet.contains(ip));
@@ -75,14 +80,14 @@ final class MdnsLink {
         return subnets.stream().anyMatch(subnet -> subnet.own().isLoopback());
     }
 
-    /** Begins anew: a query at once, and announcements. */
+    /** Restarts the query schedule and the announcements, after a short random delay. */
     void start(long nowNs, RandomGenerator random) {
         queryInterval = timers.queryFirst();
         queryNs = nowNs + delay(random);
         announce(queryNs);
     }
 
-    /** The records are new: says so twice (RFC 6762 §8.3). */
+    /** Schedules two announcements of new or changed records (RFC 6762 §8.3). */
     void announce(long fromNs) {
         announcementsLeft = ANNOUNCEMENTS;
         announceNs = fromNs;
@@ -93,10 +98,10 @@ final class MdnsLink {
     }
 
     /**
-     * Somebody has asked for {@code parts}.
+     * Schedules a response with the records in {@code parts}.
      *
-     * @param from who; null for ourselves
-     * @param truncated whether more of what they know follows (RFC 6762 §7.2)
+     * @param from the querier, or null for our own query or announcement
+     * @param truncated whether more known answers follow (RFC 6762 §7.2)
      */
     void asked(
             Set<OwnRecords.Part> parts,
@@ -113,21 +118,24 @@ final class MdnsLink {
             current.sole = truncated ? from : null;
             waiting = current;
         } else {
-            // The earlier moment serves both; but then nobody's further knowledge may take the answer back.
+            // The earlier time serves both queries. Known answers from one querier must then not cancel the response
+            // for the other.
             current.dueNs = Math.min(current.dueNs, due);
             current.sole = from != null && from.equals(current.sole) ? from : null;
         }
         current.parts.addAll(parts);
     }
 
-    /** {@code from} knows our records already: the rest of a truncated query. */
+    /**
+     * Handles the rest of a truncated query that lists our records: cancels the response if only {@code from} needs it.
+     */
     void known(Endpoint from) {
         if (waiting != null && from.equals(waiting.sole)) {
             waiting = null;
         }
     }
 
-    /** The answer whose time has come; empty when none has. */
+    /** Removes and returns the records of the response that is due, or an empty set if no response is due. */
     Set<OwnRecords.Part> dueAnswer(long nowNs) {
         Waiting current = waiting;
         if (current == null || current.dueNs > nowNs) {
@@ -138,7 +146,7 @@ final class MdnsLink {
         return current.parts;
     }
 
-    /** Whether it is time for an announcement; the next one is planned then. */
+    /** Returns whether an announcement is due, and if so schedules the next one. */
     boolean dueAnnouncement(long nowNs) {
         if (announceNs > nowNs) {
             return false;
@@ -148,7 +156,7 @@ final class MdnsLink {
         return true;
     }
 
-    /** Whether it is time for a query; the next one is planned then, twice as far away (RFC 6762 §5.2). */
+    /** Returns whether a query is due, and if so schedules the next one and doubles the interval (RFC 6762 §5.2). */
     boolean dueQuery(long nowNs) {
         if (queryNs > nowNs) {
             return false;
@@ -160,8 +168,9 @@ final class MdnsLink {
     }
 
     /**
-     * Another machine has asked what we are about to ask, and knows no answer that it would keep from us: as good as our
-     * own query (RFC 6762 §7.3). Not twice in a row, so that nobody can silence us.
+     * Applies duplicate question suppression (RFC 6762 §7.3). If another machine sends our upcoming query without known
+     * answers, it counts as ours. This never happens twice in a row, so that an attacker cannot suppress all our
+     * queries.
      */
     void askedByOther(Endpoint from, long nowNs) {
         if (!skippedQuery && queryNs - nowNs < queryInterval / 2 && !isOwn(from.ip())) {
@@ -170,7 +179,7 @@ final class MdnsLink {
         }
     }
 
-    /** A record of somebody else is about to expire: asks soon. */
+    /** Schedules an early query, because a cached record is about to expire. */
     void querySoon(long nowNs, RandomGenerator random) {
         queryNs = Math.min(queryNs, nowNs + delay(random));
     }

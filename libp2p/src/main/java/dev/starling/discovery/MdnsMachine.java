@@ -20,11 +20,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer in the multicast DNS of its links (libp2p discovery/mdns.md): finds others, is found. A socket for each
- * interface and family, which has joined the group there and receives nothing of other interfaces.
+ * The mDNS querier and responder of one peer (libp2p discovery/mdns.md). It discovers other peers and announces the
+ * local one. The driver provides one socket for each interface and address family. That socket has joined the multicast
+ * group on its interface and receives nothing from other interfaces.
  *
- * <p>Order: {@link MdnsCommand.Attach} for each link and {@link MdnsCommand.Addresses}, at any time; {@link
- * MdnsCommand.Stop} last. Everything sent goes to a link's group, nothing ever to a single address.
+ * <p>{@link MdnsCommand.Attach} for each link and {@link MdnsCommand.Addresses} may arrive at any time;
+ * {@link MdnsCommand.Stop} is the last command. Every message goes to the multicast group of a link, never to a unicast
+ * address.
  */
 public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, DatagramOutput<MdnsEvent>> {
     private final PeerId self;
@@ -39,7 +41,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
     private long queriesOut;
     private long answersOut;
 
-    /** A peer that has done nothing yet. */
+    /** Creates a machine that has no links yet. */
     public MdnsMachine(PeerId self, MdnsConfig config) {
         this.self = self;
         this.config = config;
@@ -135,7 +137,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
             }
             if (link.dueQuery(now)) {
                 query(link, present, env);
-                // discovery/mdns.md, Request: a peer answers its own query, so that others find it passively.
+                // discovery/mdns.md, Request: a peer responds to its own query, so that other peers discover it
+                // passively.
                 link.asked(Set.of(OwnRecords.Part.PTR), null, false, now, env.random());
             }
             if (link.dueAnnouncement(now)) {
@@ -156,7 +159,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         List<DnsMessage.Question> question = List.of(new DnsMessage.Question(present.service, DnsRecord.PTR, false));
         List<DnsRecord> known = sightings.known(link.socket, present.service, env.nowNs());
         DnsMessage message = DnsMessage.query(question, known);
-        // Whom there is no room to name answers once more, and is heard of for longer.
+        // Drop known answers that do not fit. Those peers merely respond again, which refreshes their records.
         while (!known.isEmpty()
                 && DnsEncoder.encode(message).length > config.limits().packetBytes()) {
             known = known.subList(0, known.size() / 2);
@@ -177,7 +180,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
             reject(MdnsRejection.NO_LINK);
             return;
         }
-        // RFC 6762 §11. The port is not checked as §6 has it: rust-libp2p answers from another one than 5353.
+        // RFC 6762 §11. Contrary to §6, the source port is not checked, because rust-libp2p does not respond from port
+        // 5353.
         if (!link.isNeighbour(from.ip())) {
             reject(MdnsRejection.NOT_LOCAL);
             return;
@@ -193,7 +197,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
             reject(MdnsRejection.MALFORMED);
             return;
         }
-        // RFC 6762 §18.3, §18.11: other operations and errors are silently ignored.
+        // RFC 6762 §18.3, §18.11: messages with a non-zero opcode or response code are silently ignored.
         if ((message.flags() & (DnsMessage.OPCODE | DnsMessage.RCODE)) == 0) {
             if (message.isResponse()) {
                 response(link, from, message, present, env);
@@ -207,7 +211,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         TokenBucket budget = sources.remove(ip);
         if (budget == null) {
             MdnsConfig.Limits limits = config.limits();
-            // All peers of this machine have one address, on loopback for one.
+            // All peers on this machine share one source address, such as loopback, so that address gets a higher
+            // limit.
             int rate = link.isOwn(ip) ? limits.linkDatagramsPerSecond() / 2 : limits.datagramsPerSecond();
             budget = MdnsLink.budgetOf(rate);
             if (sources.size() >= config.limits().sources()) {
@@ -278,7 +283,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         return next;
     }
 
-    /** Counters by name, sorted: queries and answers sent, peers known, rejections by reason. */
+    /** Returns the counters sorted by name: queries and responses sent, cached peers, and rejections by reason. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>();
         rejected.forEach((reason, count) -> all.put("rejected." + reason.code(), count));

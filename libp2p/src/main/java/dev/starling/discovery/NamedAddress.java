@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An address that begins with a name.
+ * A multiaddr that begins with a DNS name.
  *
  * @param protocol dns, dns4, dns6 or dnsaddr
- * @param name the domain
- * @param rest what follows, as far as the name's records have a say in it
- * @param circuit from {@code /p2p-circuit} on: beyond the relay that the name stands for
+ * @param name the domain name
+ * @param rest the components after the name, up to any {@code /p2p-circuit}
+ * @param circuit the components from {@code /p2p-circuit} on, which describe the path beyond the named relay
  */
 record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> rest, List<Component> circuit) {
     private static final int NAME_CHARS_MAX = 253;
 
-    /** Empty when {@code address} begins with no name. */
+    /** Splits {@code address}, or returns empty if it does not begin with a DNS name. */
     static Optional<NamedAddress> of(Multiaddr address) {
         Component first = address.components().getFirst();
         boolean named = switch (first.protocol()) {
@@ -39,7 +39,7 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
                 first.protocol(), first.text(), all.subList(1, circuit), all.subList(circuit, all.size())));
     }
 
-    /** The questions that it takes, of the name {@link #question()}. */
+    /** Returns the record types to look up for the name {@link #question()}. */
     List<DnsaddrOutput.Kind> kinds() {
         return switch (protocol) {
             case DNS4 -> List.of(DnsaddrOutput.Kind.A);
@@ -49,7 +49,7 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
         };
     }
 
-    /** The domain to ask about (libp2p addressing, dnsaddr). */
+    /** Returns the domain name to query (libp2p addressing, dnsaddr). */
     String question() {
         return protocol == MultiaddrProtocol.DNSADDR ? "_dnsaddr." + name : name;
     }
@@ -59,8 +59,8 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
     }
 
     /**
-     * The address that a TXT record of the name gives; empty unless it ends with all that follows the name: above all,
-     * unless it leads to the peer that was wanted.
+     * Returns the address that results from a TXT record, or empty if {@code found} does not end with the components
+     * that follow the name. In particular, this filters out the addresses of other peers.
      */
     Optional<Multiaddr> matching(Multiaddr found) {
         List<Component> all = found.components();
@@ -69,7 +69,7 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
         return fits ? joined(all) : Optional.empty();
     }
 
-    /** The address when {@code ip} is the name's. */
+    /** Returns the address with the name replaced by {@code ip}. */
     Optional<Multiaddr> at(IpAddress ip) {
         List<Component> all = new ArrayList<>();
         all.add(new Component(ip.v4() ? MultiaddrProtocol.IP4 : MultiaddrProtocol.IP6, Bytes.wrap(ip.toArray())));
@@ -78,8 +78,8 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
     }
 
     /**
-     * What follows the name. A WebSocket keeps the name as {@code /sni}: it stands in the certificate and in HTTP's Host,
-     * by which proxies choose.
+     * Returns the components that follow the name. A WebSocket address retains the name as {@code /sni}, because it
+     * appears in the certificate and in the HTTP Host header, by which proxies route.
      */
     private List<Component> withServerName() {
         List<Component> out = new ArrayList<>();

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** What this peer has to say of itself: which questions it answers, and the messages that hold the answers. */
+/** The local peer's mDNS records. This class decides which questions they answer and builds the responses. */
 final class OwnRecords {
-    /** A kind of record that can be asked for. */
+    /** A kind of record that a query can request. */
     enum Part {
-        /** {@code _services._dns-sd._udp.local PTR}: that there is such a service here (RFC 6763 §9). */
+        /** {@code _services._dns-sd._udp.local PTR}: service type enumeration (RFC 6763 §9). */
         META,
         /** {@code _p2p._udp.local PTR}: the peer's name. */
         PTR,
@@ -24,11 +24,13 @@ final class OwnRecords {
         TXT,
         /** {@code <name>._p2p._udp.local SRV}. */
         SRV,
-        /** {@code <name>.p2p.local A, AAAA}: of the interface. */
+        /** {@code <name>.p2p.local A, AAAA}: the addresses of the interface. */
         ADDRESS
     }
 
-    /** discovery/mdns.md, Definitions: at least 32 lower-case alphanumerics. 36 of 36 hold 186 bits. */
+    /**
+     * discovery/mdns.md, Definitions, requires at least 32 lower-case alphanumerics. These 36 carry 186 random bits.
+     */
     private static final int NAME_CHARS = 36;
 
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz0123456789";
@@ -54,7 +56,7 @@ final class OwnRecords {
         host = DnsName.under(name.toString(), DnsName.of("p2p.local"));
     }
 
-    /** Whether this changes anything. */
+    /** Replaces the local addresses, and returns whether they have changed. */
     boolean addresses(List<Multiaddr> own) {
         List<Multiaddr> next = own.stream()
                 .filter(address ->
@@ -67,7 +69,7 @@ final class OwnRecords {
         return changed;
     }
 
-    /** Whether there is anything to tell on {@code link}. */
+    /** Returns whether any address may be announced on {@code link}. */
     boolean any(MdnsLink link) {
         return addresses.stream().anyMatch(address -> permitted(address, link));
     }
@@ -76,7 +78,7 @@ final class OwnRecords {
         return LocalAddresses.permitted(address, link, false, config.publicAddresses());
     }
 
-    /** What {@code question} asks of us; empty when it is not for us. */
+    /** Returns the records that answer {@code question}, or an empty set if it does not concern this peer. */
     Set<Part> asked(DnsMessage.Question question) {
         Set<Part> parts = EnumSet.noneOf(Part.class);
         if (question.name().equals(META) && question.asks(DnsRecord.PTR)) {
@@ -99,7 +101,7 @@ final class OwnRecords {
         return parts;
     }
 
-    /** Whether the asker holds our PTR record for at least half of its life yet (RFC 6762 §7.1). */
+    /** Returns whether the known answers include our PTR record with at least half of its TTL left (RFC 6762 §7.1). */
     boolean isKnown(List<DnsRecord> known) {
         return known.stream()
                 .anyMatch(record -> record instanceof DnsRecord.Ptr ptr
@@ -108,15 +110,15 @@ final class OwnRecords {
                         && ptr.ttlS() >= config.timers().ttlS() / 2);
     }
 
-    /** The record that takes the peer's name back (RFC 6762 §10.1). */
+    /** Returns the goodbye message, which withdraws the peer's name (RFC 6762 §10.1). */
     DnsMessage goodbye() {
         return DnsMessage.response(List.of(new DnsRecord.Ptr(service, 0, false, instance)), List.of());
     }
 
     /**
-     * The messages that answer {@code parts} on {@code link}: what was asked for among the answers, what will be asked
-     * for next among the additional records (discovery/mdns.md, Response). Addresses that do not fit into the first
-     * message follow in others, each complete in itself.
+     * Returns the responses for {@code parts} on {@code link}. The requested records go into the answer section, and
+     * those that a querier would request next into the additional section (discovery/mdns.md, Response). Addresses that
+     * do not fit into the first message follow in further self-contained messages.
      */
     List<DnsMessage> messages(Set<Part> parts, MdnsLink link) {
         if (!any(link)) {
@@ -150,7 +152,7 @@ final class OwnRecords {
         return messages;
     }
 
-    /** How many of {@code strings} a message with the other records has room for; at least one. */
+    /** Returns how many of {@code strings} fit into a message together with the other records, but at least one. */
     private int fitting(List<DnsRecord> answers, List<DnsRecord> additionals, List<Bytes> strings) {
         List<DnsRecord> all = new ArrayList<>(answers);
         all.addAll(additionals);
@@ -168,7 +170,7 @@ final class OwnRecords {
     }
 
     private DnsRecord pointer() {
-        // Shared by all peers of the link, so it must not replace what others say (RFC 6762 §10.2).
+        // All peers on the link share this record name, so the cache-flush bit must be clear (RFC 6762 §10.2).
         return new DnsRecord.Ptr(service, config.timers().ttlS(), false, instance);
     }
 
@@ -195,7 +197,7 @@ final class OwnRecords {
         return new DnsRecord.Srv(instance, config.timers().ttlS(), true, port, host);
     }
 
-    /** go-libp2p believes no service without one. */
+    /** Returns the A and AAAA records of the interface. go-libp2p ignores a service that has none. */
     private List<DnsRecord> interfaces(MdnsLink link) {
         List<DnsRecord> records = new ArrayList<>();
         for (IpAddress ip : link.ownAddresses()) {

@@ -12,7 +12,10 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What the records of a response say of peers, less what is not believed of a neighbour. */
+/**
+ * Extracts peer announcements and goodbyes from an mDNS response. It drops the addresses that a neighbour may not
+ * announce.
+ */
 final class ResponseReader {
     private final PeerId self;
     private final MdnsConfig config;
@@ -24,7 +27,7 @@ final class ResponseReader {
         this.reject = reject;
     }
 
-    /** The names that are taken back (RFC 6762 §10.1). */
+    /** Returns the names that the response withdraws (RFC 6762 §10.1). */
     Set<DnsName> goodbyes(List<DnsRecord> records, OwnRecords present) {
         Set<DnsName> names = new LinkedHashSet<>();
         for (DnsRecord record : records) {
@@ -39,7 +42,10 @@ final class ResponseReader {
         return names;
     }
 
-    /** By name: the addresses in its TXT records, of the peer that the first of them leads to. */
+    /**
+     * Returns one announcement per instance name, with the addresses in its TXT records. The first address determines
+     * the peer; addresses of other peers under the same name are rejected.
+     */
     List<Sightings.Announcement> announcements(
             List<DnsRecord> records, MdnsLink link, Endpoint from, OwnRecords present) {
         SequencedMap<DnsName, Sightings.Announcement> found = new LinkedHashMap<>();
@@ -70,7 +76,7 @@ final class ResponseReader {
     private Optional<Multiaddr> announced(Bytes string, MdnsLink link, Endpoint from) {
         String text = string.text();
         if (!text.startsWith(LocalAddresses.PREFIX)) {
-            // Another attribute, of which there may be any (RFC 6763 §6.4).
+            // A TXT record may contain any other attributes (RFC 6763 §6.4).
             return Optional.empty();
         }
         boolean sameMachine = link.isOwn(from.ip());

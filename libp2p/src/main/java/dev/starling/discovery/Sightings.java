@@ -16,33 +16,33 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who was seen on the local network. Each source speaks for itself: what one neighbour says of a peer neither replaces
- * nor takes back what another says of it, so a liar can add addresses but remove none.
+ * The cache of peers discovered by mDNS. Records are stored per source, and one source can neither replace nor withdraw
+ * the records of another. A malicious neighbour can therefore add addresses for a peer but cannot remove any.
  */
 final class Sightings {
     /**
-     * What a message says of one peer.
+     * The addresses that one response announces for one peer.
      *
-     * @param name its name in multicast DNS
-     * @param flush whether it replaces what the same source said before
+     * @param name the peer's mDNS instance name
+     * @param flush whether the announcement replaces earlier ones from the same source
      */
     record Announcement(DnsName name, PeerId peer, SequencedMap<Multiaddr, Integer> ttlsS, boolean flush) {}
 
-    /** Where something was heard. */
+    /** The socket on which a response arrived, and the sender's IP address. */
     record Source(int socket, IpAddress ip) {}
 
     private static final long SECOND = 1_000_000_000L;
-    /** RFC 6762 §5.2: at 80, 85, 90 and 95 % of its life, and up to 2 % later, a record is asked for again. */
+    /** RFC 6762 §5.2: a record is refreshed at 80, 85, 90 and 95 % of its TTL, plus up to 2 % of jitter. */
     private static final int REFRESHES = 4;
 
     private static final int REFRESH_FIRST_PERMILLE = 800;
     private static final int REFRESH_STEP_PERMILLE = 50;
     private static final int REFRESH_JITTER_PERMILLE = 20;
 
-    /** An address's life. */
+    /** The times at which an address was received and at which it expires. */
     private record Life(long heardNs, long expiresNs) {}
 
-    /** A peer as one source describes it. */
+    /** The records that one source has announced for one peer. */
     private static final class Sighting {
         final DnsName name;
         final SequencedMap<Multiaddr, Life> addresses = new LinkedHashMap<>();
@@ -78,12 +78,15 @@ final class Sightings {
         }
     }
 
-    /** A peer as all sources describe it. */
+    /** The records of one peer from all sources. */
     private static final class Seen {
         final SequencedMap<Source, Sighting> bySource = new LinkedHashMap<>();
         List<Multiaddr> told = List.of();
 
-        /** What {@code source} says; under another name it has begun anew, and what it said is soon out of date. */
+        /**
+         * Returns the entry for {@code source}. A new instance name means that the peer has restarted; its old
+         * addresses are carried over until they expire.
+         */
         Sighting sighting(Source source, DnsName name) {
             Sighting present = bySource.get(source);
             if (present != null && present.name.equals(name)) {
@@ -107,12 +110,12 @@ final class Sightings {
         this.config = config;
     }
 
-    /** Not later than the next moment at which {@link #tick} has something to do. */
+    /** Returns a time no later than the next one at which {@link #tick} has work to do. */
     long nextNs() {
         return nextNs;
     }
 
-    /** Takes an announcement; false when a table is full and nothing, or not all of it, was kept. */
+    /** Caches an announcement. Returns false if a table is full, so that some or all of it was dropped. */
     boolean heard(Source source, Announcement news, Env<MdnsEvent> env) {
         Seen known = peers.get(news.peer());
         Seen seen = known == null ? new Seen() : known;
@@ -154,7 +157,7 @@ final class Sightings {
             sighting.addresses.put(entry.getKey(), new Life(nowNs, nowNs + ttlNs));
         }
         if (news.flush()) {
-            // RFC 6762 §10.2: what is older than a second is not part of this answer, and ends in a second.
+            // RFC 6762 §10.2: records older than one second do not belong to this response and expire in one second.
             sighting.addresses.replaceAll(
                     (address, life) -> life.heardNs < nowNs - SECOND ? ending(life, nowNs) : life);
         }
@@ -165,7 +168,7 @@ final class Sightings {
         return new Life(life.heardNs, Math.min(life.expiresNs, nowNs + SECOND));
     }
 
-    /** The peers of these names say that they go: a second from now, as RFC 6762 §10.1 has it. */
+    /** Handles goodbyes for the given names. Their records expire in one second (RFC 6762 §10.1). */
     void goodbye(Source source, Set<DnsName> names, long nowNs) {
         if (names.isEmpty() || !peersBySource.containsKey(source)) {
             return;
@@ -180,7 +183,7 @@ final class Sightings {
         }
     }
 
-    /** The sockets on which to ask again because something known there is about to expire; drops what has. */
+    /** Removes expired records. Returns the sockets that need a query because a record there is about to expire. */
     Set<Integer> tick(Env<MdnsEvent> env) {
         long nowNs = env.nowNs();
         Set<Integer> ask = new TreeSet<>();
@@ -200,7 +203,7 @@ final class Sightings {
         return ask;
     }
 
-    /** Drops what has expired; whether what is left is to be asked for again. */
+    /** Removes the source's expired addresses, and returns whether the remaining ones are due for a refresh. */
     private boolean refresh(Seen seen, Source source, long nowNs) {
         Sighting sighting = seen.bySource.get(source);
         if (sighting == null) {
@@ -219,7 +222,7 @@ final class Sightings {
         return due;
     }
 
-    /** The socket is gone. */
+    /** Removes all records that were received on {@code socket}. */
     void detach(int socket, Env<MdnsEvent> env) {
         for (Map.Entry<PeerId, Seen> entry : List.copyOf(peers.entrySet())) {
             Seen seen = entry.getValue();
@@ -257,7 +260,10 @@ final class Sightings {
         }
     }
 
-    /** Names heard at {@code socket} for which no answer is needed: more than half of their life is left (RFC 6762 §7.1). */
+    /**
+     * Returns the known answers for a query on {@code socket}: the names with more than half of their TTL left (RFC
+     * 6762 §7.1).
+     */
     List<DnsRecord> known(int socket, DnsName service, long nowNs) {
         List<DnsRecord> known = new ArrayList<>();
         Set<DnsName> names = new LinkedHashSet<>();

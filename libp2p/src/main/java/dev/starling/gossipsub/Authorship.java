@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Signs what is published, and checks what comes (pubsub/README.md, "Message Signing"). */
+/** Signs published messages and verifies received ones (pubsub/README.md, "Message Signing"). */
 final class Authorship {
     private static final Bytes DOMAIN = Bytes.utf8("libp2p-pubsub:");
     private static final int NUMBER_BYTES = 8;
@@ -30,7 +30,10 @@ final class Authorship {
         key = PublicKey.ed25519(identity.publicKey()).encoded();
     }
 
-    /** Numbers grow with each message, and with each life: others take none that is not above those before. */
+    /**
+     * Builds a message and signs it if the policy requires that. Sequence numbers increase with each message and across
+     * restarts, because other peers reject a number that is not above the earlier ones.
+     */
     GossipMessage publish(String topic, Bytes data, long epochMs) {
         if (signing == Signing.STRICT_NO_SIGN) {
             return GossipMessage.unsigned(topic, data);
@@ -48,7 +51,10 @@ final class Authorship {
                 DOMAIN, GossipMessage.write(topic, data, from, number).toBytes());
     }
 
-    /** What is wrong with how a message is signed, before any arithmetic; empty for nothing. */
+    /**
+     * Checks the presence of the signature fields against the policy, without any cryptography. Returns the violation,
+     * if any.
+     */
     Optional<GossipCount> misfit(GossipMessage message) {
         Bytes number = message.number();
         if (signing == Signing.STRICT_NO_SIGN) {
@@ -64,7 +70,7 @@ final class Authorship {
                 : Optional.empty();
     }
 
-    /** Whether the author has signed it; true where nobody has to. */
+    /** Returns whether the message has a valid signature by its author, or true if the policy uses no signatures. */
     boolean holds(GossipMessage message) {
         Bytes from = message.from();
         Bytes number = message.number();

@@ -4,13 +4,18 @@ import dev.starling.encoding.PeerId;
 import dev.starling.tables.ExpiringMap;
 import org.jspecify.annotations.Nullable;
 
-/** Who is not to be in the mesh of a topic for a while; outlives connections. */
+/** The PRUNE backoffs: the peers that must stay out of a topic's mesh for some time. Entries outlive connections. */
 final class BackOffs {
     private static final int MOST = 20_000;
 
     private record Tie(String topic, PeerId peer) {}
 
-    /** @param untilNs as the two sides have agreed; we wait for one heartbeat more, as their clocks differ */
+    /**
+     * One backoff period.
+     *
+     * @param untilNs the end that both peers have agreed on. We wait one more heartbeat before grafting, to allow for
+     *     clock differences
+     */
     record BackOff(long sinceNs, long untilNs) {}
 
     private final ExpiringMap<Tie, BackOff> all = new ExpiringMap<>(MOST);
@@ -20,7 +25,7 @@ final class BackOffs {
         this.slackNs = slackNs;
     }
 
-    /** Begins, or lasts longer; never shorter. */
+    /** Starts or extends a backoff. It never shortens one. */
     void begin(TopicState topic, Neighbour peer, long lifeNs, long nowNs) {
         Tie tie = new Tie(topic.name, peer.id);
         BackOff before = all.get(tie, nowNs);
@@ -28,7 +33,7 @@ final class BackOffs {
         all.put(tie, new BackOff(nowNs, untilNs), untilNs + slackNs);
     }
 
-    /** Null where there is none. */
+    /** Returns the backoff of the peer in the topic, or null if it has no backoff. */
     @Nullable
     BackOff of(TopicState topic, Neighbour peer, long nowNs) {
         return all.get(new Tie(topic.name, peer.id), nowNs);

@@ -11,16 +11,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One stream between two peers, on which one side writes and the other reads: each RPC with its length before it. Each {@code Up} is one
- * whole RPC. What is too long is passed over, since a peer that loses its stream may never open another.
+ * The length-prefixed RPC framing of one unidirectional GossipSub stream. Each {@code Up} output is one complete RPC.
+ * An oversized RPC is skipped and the stream stays open, because a peer that loses its stream may never open another.
  */
 public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersion>> {
-    /** A tag and a length, twice. */
+    /** The allowance for framing: one field tag and two length prefixes. */
     private static final int HEAD_BYTES_MAX = 1 + 2 * Varint.BYTES_MAX;
 
     private static final byte MESSAGE_TAG = 2 << 3 | 2;
 
-    /** Room that is taken before there is anything to fill it: who only announces much gets little. */
+    /**
+     * The initial buffer size for a frame. The buffer grows only as data arrives, so a large length prefix alone costs
+     * little memory.
+     */
     private static final int FIRST_BYTES = 16 << 10;
 
     private final GossipVersion version;
@@ -32,7 +35,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     private int lengthBytes;
     private byte[] frame = new byte[0];
     private int frameBytes;
-    /** Of the present frame, still to come; −1 before its length is known. */
+    /** The number of bytes missing from the current frame, or −1 while its length is unknown. */
     private long missing = -1;
 
     private boolean skipping;
@@ -45,21 +48,21 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     }
 
     /**
-     * For a stream that the other side has opened.
+     * Creates the framing for a stream that the remote peer has opened.
      *
-     * @param bytesMax the longest RPC taken
-     * @param tooLong told of each that is longer
+     * @param bytesMax the maximum size of an RPC
+     * @param tooLong the callback that runs for each larger RPC
      */
     public static Frames reading(GossipVersion version, int bytesMax, Runnable tooLong) {
         return new Frames(version, /* reads= */ true, bytesMax, tooLong);
     }
 
-    /** For a stream that we have opened: nothing comes on it. */
+    /** Creates the framing for a stream that we have opened, which is used only for writing. */
     public static Frames writing(GossipVersion version) {
         return new Frames(version, /* reads= */ false, 0, () -> {});
     }
 
-    /** An RPC as it stands on a stream. */
+    /** Returns the RPC with its length prefix. */
     static Bytes framed(Bytes rpc) {
         byte[] out = new byte[Varint.length(rpc.length()) + rpc.length()];
         int at = Varint.encode(rpc.length(), out, 0);
@@ -67,12 +70,12 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         return Bytes.wrap(out);
     }
 
-    /** An RPC that has one message and nothing else. */
+    /** Returns a framed RPC that contains only {@code message}. */
     static Bytes of(GossipMessage message) {
         return of(List.of(message));
     }
 
-    /** An RPC of some messages. */
+    /** Returns a framed RPC that contains only {@code messages}. */
     static Bytes of(List<GossipMessage> messages) {
         int bytes = 0;
         for (GossipMessage message : messages) {
@@ -91,7 +94,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         return Bytes.wrap(out);
     }
 
-    /** How long an RPC is taken where messages have so many bytes at most. */
+    /** Returns the RPC size limit that corresponds to the given message size limit. */
     static int bytesFor(int messageBytesMax) {
         return messageBytesMax + HEAD_BYTES_MAX;
     }
@@ -144,7 +147,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         frameBytes += bytes;
     }
 
-    /** Whether there is a length now. */
+    /** Reads the length prefix, and returns whether it is complete. */
     private boolean begins(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
         while (data.hasRemaining()) {
             length[lengthBytes++] = data.get();
@@ -153,7 +156,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
                 bytes = Varint.tryDecode(length, 0, lengthBytes);
             } catch (IllegalArgumentException none) {
                 data.position(data.limit());
-                env.out(new LayerOutput.Fail<>("malformed", "an RPC has no length: " + none.getMessage()));
+                env.out(new LayerOutput.Fail<>("malformed", "invalid RPC length prefix: " + none.getMessage()));
                 return false;
             }
             if (bytes == 0) {

@@ -1,18 +1,18 @@
 package dev.starling.gossipsub;
 
 /**
- * Every number of gossipsub. Times in nanoseconds. Where nothing else is said they are those of the specification (gossipsub-v1.0.md and
- * v1.1.md, "Parameters"), which go, rust and js have, too.
+ * The configuration of GossipSub. Times are in nanoseconds. Unless noted otherwise, the defaults are those of the
+ * specification (gossipsub-v1.0.md and v1.1.md, "Parameters"), which go-libp2p, rust-libp2p and js-libp2p also use.
  *
- * @param mesh whom messages are passed on to
- * @param gossip what is told of messages
- * @param backOff how long somebody stays out of the mesh
- * @param scoring what counts for and against a peer
- * @param limits what strangers may take
- * @param signing who vouches for messages
- * @param floodPublish whether own messages go to every neighbour in the topic, and not to the mesh alone
- * @param exchange whether whoever is pruned hears of others in the topic
- * @param testExtension whether the extension that exists for tests is spoken
+ * @param mesh the parameters of the mesh, along which messages are forwarded
+ * @param gossip the parameters of IHAVE, IWANT and IDONTWANT
+ * @param backOff the periods for which a pruned peer stays out of the mesh
+ * @param scoring the peer scoring parameters
+ * @param limits the resource limits for remote peers
+ * @param signing the signature policy
+ * @param floodPublish whether our own messages go to every neighbour in the topic instead of only to the mesh
+ * @param exchange whether a PRUNE lists other peers in the topic (peer exchange)
+ * @param testExtension whether the test extension is enabled
  */
 public record GossipConfig(
         Mesh mesh,
@@ -28,7 +28,7 @@ public record GossipConfig(
     private static final long SECOND = 1000 * MS;
     private static final long MINUTE = 60 * SECOND;
 
-    /** As most of the network has it. */
+    /** The configuration that most of the network uses. */
     public static final GossipConfig DEFAULT = new GossipConfig(
             Mesh.DEFAULT,
             Gossip.DEFAULT,
@@ -40,55 +40,56 @@ public record GossipConfig(
             /* exchange= */ true,
             /* testExtension= */ false);
 
-    /** The same with another mesh. */
+    /** Returns a copy with the given mesh parameters. */
     public GossipConfig mesh(Mesh value) {
         return new GossipConfig(
                 value, gossip, backOff, scoring, limits, signing, floodPublish, exchange, testExtension);
     }
 
-    /** The same with other gossip. */
+    /** Returns a copy with the given gossip parameters. */
     public GossipConfig gossip(Gossip value) {
         return new GossipConfig(mesh, value, backOff, scoring, limits, signing, floodPublish, exchange, testExtension);
     }
 
-    /** The same with other scores. */
+    /** Returns a copy with the given scoring parameters. */
     public GossipConfig scoring(PeerScoring value) {
         return new GossipConfig(mesh, gossip, backOff, value, limits, signing, floodPublish, exchange, testExtension);
     }
 
-    /** The same with other limits. */
+    /** Returns a copy with the given limits. */
     public GossipConfig limits(Limits value) {
         return new GossipConfig(mesh, gossip, backOff, scoring, value, signing, floodPublish, exchange, testExtension);
     }
 
-    /** The same with another policy; all peers of a network need the same. */
+    /** Returns a copy with the given signature policy. All peers of a network must use the same policy. */
     public GossipConfig signing(Signing value) {
         return new GossipConfig(mesh, gossip, backOff, scoring, limits, value, floodPublish, exchange, testExtension);
     }
 
-    /** The same with own messages going to all neighbours in the topic, or to the mesh alone. */
+    /** Returns a copy with flood publishing enabled or disabled. */
     public GossipConfig floodPublish(boolean value) {
         return new GossipConfig(mesh, gossip, backOff, scoring, limits, signing, value, exchange, testExtension);
     }
 
-    /** The same with or without the extension for tests. */
+    /** Returns a copy with the test extension enabled or disabled. */
     public GossipConfig testExtension(boolean value) {
         return new GossipConfig(mesh, gossip, backOff, scoring, limits, signing, floodPublish, exchange, value);
     }
 
     /**
-     * Whom messages are passed on to.
+     * The parameters of a topic's mesh, along which messages are forwarded.
      *
-     * @param wanted neighbours in the mesh of a topic, "D"
-     * @param low with fewer, more are looked for
-     * @param high with more, some are let go
-     * @param best of those that stay then, so many are the best by score; the others are chosen by chance
-     * @param outbound so many have been dialed by us, whom nobody else has chosen
-     * @param heartbeatNs how often the mesh is looked after
-     * @param firstHeartbeatNs when first; as js has it
-     * @param fanoutNs how long those are kept to whom we publish without having joined
-     * @param improveTicks every so many heartbeats a mesh of poor peers takes better ones in
-     * @param improvePeers so many of them
+     * @param wanted the target number of mesh peers (D)
+     * @param low the size below which the heartbeat grafts more peers (D_lo)
+     * @param high the size above which the heartbeat prunes peers (D_hi)
+     * @param best the number of peers retained by score when pruning; the rest are chosen at random (D_score)
+     * @param outbound the minimum number of mesh peers that we have dialed, and that an attacker therefore has not
+     *     chosen (D_out)
+     * @param heartbeatNs the heartbeat interval
+     * @param firstHeartbeatNs the delay before the first heartbeat, as in js-libp2p
+     * @param fanoutNs the TTL of the fanout set of a topic that we publish to without having joined it
+     * @param improveTicks the number of heartbeats between two rounds of opportunistic grafting
+     * @param improvePeers the number of peers grafted in such a round
      */
     public record Mesh(
             int wanted,
@@ -101,18 +102,21 @@ public record GossipConfig(
             long fanoutNs,
             int improveTicks,
             int improvePeers) {
-        /** 6 of 4 to 12, once a second. */
+        /** A target of 6 peers with bounds of 4 and 12, and one heartbeat per second. */
         public static final Mesh DEFAULT = new Mesh(6, 4, 12, 4, 2, SECOND, 100 * MS, MINUTE, 60, 2);
 
         /** Checks the bounds. */
         public Mesh {
             if (low < 1 || wanted < low || high < wanted || best > wanted || outbound > wanted / 2 || heartbeatNs < 1) {
                 throw new IllegalArgumentException(
-                        "a mesh has low <= wanted <= high neighbours, of whom at most half are outbound ones");
+                        "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <= wanted, outbound <= wanted / 2 and heartbeatNs > 0");
             }
         }
 
-        /** The same with so many neighbours; the other numbers follow as in the defaults. */
+        /**
+         * Returns a copy with the given target size. The other degrees are derived from it in the same proportions as
+         * the defaults.
+         */
         public Mesh wanted(int value) {
             return new Mesh(
                     value,
@@ -129,17 +133,17 @@ public record GossipConfig(
     }
 
     /**
-     * What is told of messages.
+     * The parameters of gossip and of the message caches.
      *
-     * @param peers outside the mesh hear of messages at each heartbeat, so many at least
-     * @param share of those outside the mesh, where that is more
-     * @param windows how many heartbeats messages are kept
-     * @param told of these, how many the gossip is about
-     * @param seenNs how long it is remembered that there was a message; minutes, so that none goes round in circles
-     * @param promiseNs how long somebody may take to send what he said he has
-     * @param answers how often one peer gets one message
-     * @param announceBytes from this length on neighbours are told at once that a message is there; rust has 1,000, js 512, jvm 16 KiB.
-     *     Below it a copy costs hardly more than the word
+     * @param peers the minimum number of non-mesh peers that receive IHAVE at each heartbeat (D_lazy)
+     * @param share the fraction of non-mesh peers that receive IHAVE, if that is more (gossip factor)
+     * @param windows the number of heartbeats for which messages are cached (mcache_len)
+     * @param told the number of those windows that IHAVE covers (mcache_gossip)
+     * @param seenNs the TTL of the seen cache; it lasts minutes, so that messages do not loop
+     * @param promiseNs the time within which a peer must deliver a message that it has advertised and we have requested
+     * @param answers the maximum number of times that one peer receives one message in response to IWANT
+     * @param announceBytes the message size from which mesh peers immediately receive IDONTWANT. rust-libp2p uses
+     *     1,000, js-libp2p 512 and jvm-libp2p 16 KiB. Below this size, a duplicate costs little more than the IDONTWANT
      */
     public record Gossip(
             int peers,
@@ -150,48 +154,52 @@ public record GossipConfig(
             long promiseNs,
             int answers,
             int announceBytes) {
-        /** 6 peers or a quarter, of the last 3 seconds. */
+        /** Gossip about the last 3 seconds, sent to 6 peers or to a quarter of the non-mesh peers. */
         public static final Gossip DEFAULT = new Gossip(6, 0.25, 5, 3, 2 * MINUTE, 3 * SECOND, 3, 4096);
 
         /** Checks the bounds. */
         public Gossip {
             if (told < 0 || windows < told || windows < 1 || share < 0 || share > 1) {
-                throw new IllegalArgumentException("gossip is about messages that are kept");
+                throw new IllegalArgumentException(
+                        "invalid gossip parameters: they must satisfy 0 <= told <= windows, windows >= 1 and 0 <= share <= 1");
             }
         }
     }
 
     /**
-     * How long somebody stays out of the mesh.
+     * The periods for which a pruned peer stays out of the mesh.
      *
-     * @param pruneNs after PRUNE
-     * @param leaveNs after one for the reason that the topic is left
-     * @param maxNs what another's word is worth at most (GHSA-gc42-3jg7-rxr2)
-     * @param floodNs a GRAFT so soon after PRUNE counts twice
+     * @param pruneNs the backoff after a PRUNE
+     * @param leaveNs the backoff after a PRUNE that was sent because its sender left the topic
+     * @param maxNs the longest backoff that a remote peer can request (GHSA-gc42-3jg7-rxr2)
+     * @param floodNs the period after a PRUNE in which a GRAFT is penalized twice
      */
     public record BackOff(long pruneNs, long leaveNs, long maxNs, long floodNs) {
         static final BackOff DEFAULT = new BackOff(MINUTE, 10 * SECOND, 60 * MINUTE, 10 * SECOND);
     }
 
     /**
-     * What strangers may take.
+     * The resource limits for remote peers.
      *
-     * @param messageBytesMax of a message's content, where a topic says nothing else; as rust has it for a whole RPC
-     * @param rpcBytesMax of one RPC that comes; as go has it
-     * @param controlBytes of one that we write, beside messages
-     * @param entriesMax subscriptions, messages, topics of a kind in one RPC; 5,000 as in js
-     * @param idsMax ids in one RPC, and asked for or taken notice of in one heartbeat; likewise
-     * @param idBytesMax of one id
-     * @param havingMax IHAVEs of one peer in a heartbeat; as many IWANTs
-     * @param unwantedMax ids of IDONTWANT in a heartbeat
-     * @param exchangedMax peers in a PRUNE
-     * @param recordBytesMax of one such peer
-     * @param topicBytesMax of a topic's name
-     * @param topicsOfPeer what one peer may subscribe to
-     * @param neighbours peers at once
-     * @param seenMax messages remembered
-     * @param cacheBytesMax of messages that are kept for those who ask
-     * @param judgedMax messages that wait for a validator
+     * @param messageBytesMax the maximum payload size, unless the topic sets another; rust-libp2p applies this value to
+     *     a whole RPC
+     * @param rpcBytesMax the maximum size of a received RPC, as in go-libp2p
+     * @param controlBytes the maximum size of a control RPC that we send
+     * @param entriesMax the maximum number of subscriptions, messages, or control entries of one kind in an RPC; 5,000
+     *     as in js-libp2p
+     * @param idsMax the maximum number of message ids in one RPC, and of ids requested from a peer per heartbeat; also
+     *     5,000
+     * @param idBytesMax the maximum size of a message id
+     * @param havingMax the maximum number of RPCs with IHAVE, and likewise with IWANT, per peer and heartbeat
+     * @param unwantedMax the maximum number of IDONTWANT ids per peer and heartbeat
+     * @param exchangedMax the maximum number of peers listed in a PRUNE
+     * @param recordBytesMax the maximum size of such a peer's signed record
+     * @param topicBytesMax the maximum size of a topic name
+     * @param topicsOfPeer the maximum number of subscriptions per peer
+     * @param neighbours the maximum number of concurrent peers
+     * @param seenMax the capacity of the seen cache
+     * @param cacheBytesMax the maximum total size of the message cache, which serves IWANT requests
+     * @param judgedMax the maximum number of messages that wait for validation
      */
     public record Limits(
             int messageBytesMax,
@@ -210,12 +218,12 @@ public record GossipConfig(
             int seenMax,
             long cacheBytesMax,
             int judgedMax) {
-        /** For a process with 128 MB of heap. */
+        /** Limits that suit a process with a 128 MB heap. */
         public static final Limits DEFAULT = new Limits(
                 64 << 10, 1 << 20, 16 << 10, 5000, 5000, 1024, 10, 512, 16, 8 << 10, 1024, 1000, 4096, 200_000,
                 16L << 20, 1024);
 
-        /** The same for longer messages. */
+        /** Returns a copy with the given message size limit. The RPC and cache limits grow with it where necessary. */
         public Limits messageBytesMax(int value) {
             return new Limits(
                     value,

@@ -14,12 +14,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the parts of a {@link GossipMachine} share: who is there, what is known, and what one input leads to. */
+/**
+ * The state that the parts of a {@link GossipMachine} share: peers, topics, caches, and the pending outputs of the
+ * current input.
+ */
 final class GossipContext {
     final GossipConfig config;
     final Map<PeerId, Neighbour> neighbours = new LinkedHashMap<>();
     final Map<String, TopicState> topics = new LinkedHashMap<>();
-    /** Peers to whom all messages go. */
+    /** The explicit peers, which receive all messages. */
     final Set<PeerId> explicit = new LinkedHashSet<>(0);
 
     final SeenMessages seen;
@@ -43,7 +46,7 @@ final class GossipContext {
     private Env<? super GossipOutput> env() {
         Env<? super GossipOutput> present = env;
         if (present == null) {
-            throw new IllegalStateException("nothing is being handled");
+            throw new IllegalStateException("the gossip context was used outside of handle()");
         }
         return present;
     }
@@ -60,7 +63,7 @@ final class GossipContext {
         env().out(output);
     }
 
-    // ---- counting
+    // ---- counters
 
     void count(GossipCount what) {
         count(what, 1);
@@ -77,13 +80,13 @@ final class GossipContext {
         return counts[what.ordinal()];
     }
 
-    // ---- choosing
+    // ---- peer selection
 
     boolean isExplicit(Neighbour peer) {
         return !explicit.isEmpty() && explicit.contains(peer.id);
     }
 
-    /** Some of those who fit, by chance. */
+    /** Returns a random selection of the peers that match the predicate, up to the given number. */
     List<Neighbour> choose(Collection<Neighbour> from, int most, Predicate<Neighbour> fits) {
         if (most <= 0) {
             return List.of();
@@ -97,7 +100,10 @@ final class GossipContext {
         return first(found, most);
     }
 
-    /** So many by chance; the list is changed. */
+    /**
+     * Returns a random sample of up to the given size. It shuffles the list in place, and the sample is a view of its
+     * start.
+     */
     <T> List<T> first(List<T> all, int most) {
         int wanted = Math.min(most, all.size());
         for (int i = 0; i < wanted && all.size() > 1; i++) {
@@ -106,9 +112,9 @@ final class GossipContext {
         return all.subList(0, wanted);
     }
 
-    // ---- saying
+    // ---- sending
 
-    /** What a peer is to be told, all together at the end. */
+    /** Returns the peer's pending control messages. {@link #finish} sends them together. */
     Unsaid tell(Neighbour peer) {
         toTell.add(peer);
         return peer.unsaid;
@@ -124,7 +130,7 @@ final class GossipContext {
         }
     }
 
-    /** Puts out what was gathered. */
+    /** Sends the pending control messages, and ends the handling of the current input. */
     void finish() {
         if (!toTell.isEmpty()) {
             int bytes = config.limits().controlBytes();

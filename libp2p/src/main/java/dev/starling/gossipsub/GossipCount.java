@@ -2,80 +2,83 @@ package dev.starling.gossipsub;
 
 import java.util.Locale;
 
-/** What a {@link GossipMachine} counts; the first ones are its work, the others what it has refused or left out. */
+/**
+ * A counter of a {@link GossipMachine}. The first constants count normal activity; the rest count input that was
+ * rejected or dropped.
+ */
 public enum GossipCount {
     /** Messages that this host has published. */
     PUBLISHED,
-    /** New ones from others. */
+    /** New messages received from other peers. */
     RECEIVED,
-    /** Handed to whoever has subscribed here. */
+    /** Messages delivered to local subscribers. */
     DELIVERED,
-    /** RPCs, each as often as it had receivers. */
+    /** RPCs sent, counted once per recipient. */
     SENT,
-    /** What they weigh. */
+    /** The total size of the RPCs sent. */
     SENT_BYTES,
-    /** Copies passed on. */
+    /** Copies of messages forwarded. */
     FORWARDED,
-    /** Copies of what was there already. */
+    /** Received copies of messages that had already been seen. */
     DUPLICATES,
     IHAVE_SENT,
     IHAVE_RECEIVED,
     IWANT_SENT,
     IWANT_RECEIVED,
-    /** Messages sent to those who asked for them. */
+    /** Messages sent in response to IWANT. */
     IWANT_ANSWERED,
     IDONTWANT_SENT,
     IDONTWANT_RECEIVED,
-    /** Copies that were spared, since the other side had said that it has the message. */
+    /** Copies that were not sent because the peer had sent IDONTWANT. */
     IDONTWANT_HEEDED,
     GRAFT_SENT,
     GRAFT_RECEIVED,
     PRUNE_SENT,
     PRUNE_RECEIVED,
-    /** Both sides speak the extension that exists for tests. */
+    /** Peers with which the test extension was negotiated. */
     TEST_EXTENSION,
 
-    /** What came is no RPC. */
+    /** RPCs that could not be decoded. */
     MALFORMED(true),
-    /** Longer than is taken. */
+    /** RPCs or messages that exceeded the size limit. */
     TOO_LONG(true),
-    /** More entries of a kind than are taken at once, or in a heartbeat. */
+    /** Entries that exceeded a limit on their total number, or on their number per RPC or per heartbeat. */
     TOO_MANY(true),
-    /** Everything of a peer whose score is below the last threshold. */
+    /** RPCs from a peer whose score is below the graylist threshold. */
     GRAYLISTED(true),
-    /** Gossip of a peer whose score is low. */
+    /** Gossip from a peer whose score is below the gossip threshold. */
     GOSSIP_OF_LOW_SCORE(true),
-    /** Somebody has subscribed to more than is remembered. */
+    /** Subscriptions beyond the limit per peer. */
     SUBSCRIPTIONS_FULL(true),
-    /** A message of a topic that nobody here has joined. */
+    /** Messages for a topic that this host has not joined. */
     FOREIGN_TOPIC(true),
-    /** Messages without what the policy wants. */
+    /** Messages that lack the signature fields that the policy requires. */
     UNSIGNED(true),
-    /** Messages with what the policy forbids. */
+    /** Messages that contain signature fields that the policy forbids. */
     SIGNED_THOUGH_UNWANTED(true),
-    /** The signature is not the author's. */
+    /** Messages whose signature is not the author's. */
     BAD_SIGNATURE(true),
-    /** Our own message, which somebody else claims to have got from elsewhere before we know it. */
+    /** Messages that name this host as their author but are not in its seen cache. */
     NOT_OURS(true),
-    /** Older than what its author has published minutes ago. */
+    /** Messages that are older than one that their author published minutes ago. */
     REPLAYED(true),
-    /** A validator has said so. */
+    /** Messages that a validator has rejected. */
     REJECTED(true),
-    /** Likewise. */
+    /** Messages that a validator has ignored. */
     IGNORED(true),
-    /** Too many wait for a validator. */
+    /** Messages dropped because the validation queue was full. */
     UNJUDGED(true),
-    /** Asked for a message again and again. */
+    /** IWANT requests beyond the retransmission limit for one message. */
     ASKED_TOO_OFTEN(true),
-    /** GRAFT before the back-off was over. */
+    /** GRAFTs received before the backoff had expired. */
     GRAFT_TOO_EARLY(true),
-    /** GRAFT that was answered with PRUNE for another reason. */
+    /** GRAFTs answered with PRUNE for another reason. */
     GRAFT_REFUSED(true),
-    /** Said to have a message, and did not send it. */
+    /** Messages that a peer advertised with IHAVE but did not deliver in time. */
     PROMISE_BROKEN(true),
-    /** Peers named in a PRUNE of somebody whose word does not count for that. */
+    /** Peer exchange lists ignored because the sender is not trusted and its score is too low. */
     EXCHANGE_UNTRUSTED(true),
-    /** A peer named in a PRUNE without a signed record that holds. */
+    /** Peers listed in a PRUNE without a valid signed peer record. */
     EXCHANGE_UNPROVEN(true);
 
     private final boolean refusal;
@@ -88,12 +91,12 @@ public enum GossipCount {
         this.refusal = refusal;
     }
 
-    /** Whether something was refused or left out. */
+    /** Returns whether this counter counts rejected or dropped input. */
     public boolean isRefusal() {
         return refusal;
     }
 
-    /** Lower case with dashes. */
+    /** Returns the counter's name, in lower case with dashes. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

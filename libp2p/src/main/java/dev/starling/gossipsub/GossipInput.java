@@ -5,51 +5,55 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import java.util.Optional;
 
-/** What comes into a {@link GossipMachine}. */
+/** An input of a {@link GossipMachine}. */
 public sealed interface GossipInput {
     /**
-     * There is a stream on which a peer can be told things. Comes before anything that was {@link Received} from it.
+     * An outbound stream to a peer has opened. This input precedes every {@link Received} from that peer.
      *
-     * @param outbound whether we have dialed it
-     * @param ip where it is seen
-     * @param form how it writes ids, as far as one can know
-     * @param trusted whether its word on others counts, whatever its score: a peer that the user has named
+     * @param outbound whether we dialed the connection
+     * @param ip the peer's observed IP address
+     * @param form the peer's message id format, as far as it is known
+     * @param trusted whether its peer exchange lists are accepted regardless of its score; true for peers that the user
+     *     has configured
      */
     record PeerUp(
             PeerId peer, GossipVersion version, boolean outbound, Optional<IpAddress> ip, IdForm form, boolean trusted)
             implements GossipInput {}
 
-    /** That stream has gone. */
+    /** The outbound stream to a peer has closed. */
     record PeerDown(PeerId peer) implements GossipInput {}
 
-    /** A neighbour's signed record of its addresses (RFC 0003), for those who look for others. */
+    /** Supplies a neighbour's signed peer record (RFC 0003) for use in peer exchange. */
     record Recorded(PeerId peer, Bytes envelope) implements GossipInput {}
 
-    /** One RPC, without its length. */
+    /** One received RPC, without its length prefix. */
     record Received(PeerId from, Bytes rpc) implements GossipInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements GossipInput {}
 
-    /** Joins a topic; the rules of one that was joined already are replaced. */
+    /** Joins a topic. If the topic is already joined, its rules are replaced. */
     record Join(String topic, TopicRules rules) implements GossipInput {}
 
     /** Leaves a topic. */
     record Leave(String topic) implements GossipInput {}
 
     /**
-     * Publishes, whether or not the topic was joined.
+     * Publishes a message, whether or not the topic is joined.
      *
-     * @param token comes back in {@link GossipOutput.Published}
+     * @param token a value that is returned in {@link GossipOutput.Published}
      */
     record Publish(long token, String topic, Bytes data) implements GossipInput {}
 
-    /** What a validator says; one that comes too late is nothing. */
+    /** The result of validating a message. A result that arrives too late is ignored. */
     record Judged(Bytes id, Verdict verdict) implements GossipInput {}
 
-    /** A peer to whom all messages go, and who is in no mesh: both sides have to name each other. */
+    /**
+     * Adds or removes an explicit peer, which receives all messages and is never in a mesh. Both peers must configure
+     * each other.
+     */
     record Explicit(PeerId peer, boolean wanted) implements GossipInput {}
 
-    /** What the application thinks of a peer, part 5 of its score. */
+    /** Sets the application-specific score of a peer (P5). */
     record Rate(PeerId peer, double score) implements GossipInput {}
 }

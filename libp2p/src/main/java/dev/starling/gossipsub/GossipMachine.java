@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One host in all of its topics. */
+/** The GossipSub router of one host, for all its topics. */
 public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     private static final int STANDINGS_MAX = 10_000;
-    /** How often explicit peers are looked for that are not there, in heartbeats; the first time soon. */
+    /**
+     * The number of heartbeats between attempts to reconnect to explicit peers. The first attempt is made when the peer
+     * is added.
+     */
     private static final int EXPLICIT_TICKS = 300;
 
     private final GossipConfig config;
@@ -29,12 +32,15 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     private long beatNs = Env.NEVER;
     private long fadedNs;
 
-    /** In no topic yet. */
+    /** Creates a router that has not joined any topic. */
     public GossipMachine(Identity identity, GossipConfig config) {
         this(identity, config, ProofVerifier.EACH_TIME);
     }
 
-    /** The same for one who drives many machines, and need not verify the same message for each. */
+    /**
+     * Creates a router with the given signature verifier. A driver of many machines can share one, so that each message
+     * is verified only once.
+     */
     public GossipMachine(Identity identity, GossipConfig config, ProofVerifier verifier) {
         this.config = config;
         context = new GossipContext(config);
@@ -168,7 +174,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         }
     }
 
-    // ---- what others say
+    // ---- received RPCs
 
     private void received(PeerId from, Bytes encoded) {
         Neighbour peer = context.neighbours.get(from);
@@ -216,7 +222,10 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         }
     }
 
-    /** Who wants to be in the mesh is in the topic, whether it has said so or not: only then it leaves the mesh when it goes. */
+    /**
+     * Handles a GRAFT. It implies a subscription, even if the peer has not announced one; otherwise the peer would not
+     * be removed from the mesh when it disconnects.
+     */
     private void grafting(Neighbour peer, TopicState topic) {
         if (topic.joined) {
             subscribing(peer, new Rpc.Subscribing(topic.name, /* joins= */ true));
@@ -248,7 +257,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     // ---- heartbeat
 
-    /** There is one as long as there is anybody to talk to or to look for, or anything to forget. */
+    /** Schedules the heartbeat, which runs as long as there are neighbours, explicit peers or cache entries. */
     private void schedule() {
         boolean busy = !context.neighbours.isEmpty()
                 || !context.explicit.isEmpty()
@@ -295,14 +304,14 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         }
     }
 
-    // ---- for those who look
+    // ---- inspection
 
-    /** How often each thing has happened. */
+    /** Returns the value of one counter. */
     public long counted(GossipCount what) {
         return context.counted(what);
     }
 
-    /** All that has happened, by {@link GossipCount#code}. */
+    /** Returns all non-zero counters, keyed by {@link GossipCount#code}. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>();
         Arrays.stream(GossipCount.values())
@@ -311,7 +320,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         return all;
     }
 
-    /** Neighbours who are in a topic. */
+    /** Returns the neighbours that have subscribed to a topic. */
     public List<PeerId> present(String topic) {
         TopicState known = context.topics.get(topic);
         return known == null
@@ -319,7 +328,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                 : known.subscribers.stream().map(peer -> peer.id).toList();
     }
 
-    /** Neighbours in the mesh of a topic. */
+    /** Returns the neighbours in the mesh of a topic. */
     public List<PeerId> mesh(String topic) {
         TopicState known = context.topics.get(topic);
         return known == null
@@ -327,7 +336,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                 : known.mesh.stream().map(peer -> peer.id).toList();
     }
 
-    /** Scores of the neighbours. */
+    /** Returns the score of each neighbour. */
     public Map<PeerId, Double> scores() {
         Map<PeerId, Double> all = new TreeMap<>();
         context.neighbours.values().forEach(peer -> all.put(peer.id, peer.score()));

@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as it goes from peer to peer. What was not said is null, which is something else than nothing: an unsigned message has no
- * author, not an empty one.
+ * A pubsub message as it is sent between peers. An absent field is null, which differs from empty: an unsigned message
+ * has no author, not an empty one.
  *
- * @param encoded as it came, and is passed on
+ * @param encoded the bytes as they were received, which are forwarded unchanged
  * @param from the author's peer id
- * @param number eight bytes, larger with each message of an author
- * @param signature over the rest, but {@code key}
- * @param key the author's, encoded
+ * @param number the sequence number: eight bytes that increase with each message of an author
+ * @param signature the signature over the other fields except {@code key}
+ * @param key the author's encoded public key
  */
 public record GossipMessage(
         Bytes encoded,
@@ -32,7 +32,11 @@ public record GossipMessage(
     private static final int SIGNATURE = 5;
     private static final int KEY = 6;
 
-    /** @throws IllegalArgumentException for bytes that are no message */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid message
+     */
     static GossipMessage decode(Bytes encoded) {
         Bytes[] fields = new Bytes[KEY + 1];
         ProtoReader in = ProtoReader.of(encoded);
@@ -52,12 +56,15 @@ public record GossipMessage(
                 fields[KEY]);
     }
 
-    /** One without author. */
+    /** Creates a message without an author. */
     static GossipMessage unsigned(String topic, Bytes data) {
         return new GossipMessage(write(topic, data, null, null).toBytes(), topic, data, null, null, null, null);
     }
 
-    /** What a signature covers (pubsub/README.md, "Message Signing"): all but itself, and but the key, which the text does not say. */
+    /**
+     * Encodes the fields that a signature covers (pubsub/README.md, "Message Signing"). They exclude the signature and
+     * also the key, although the specification does not mention the latter.
+     */
     static ProtoWriter write(String topic, @Nullable Bytes data, @Nullable Bytes from, @Nullable Bytes number) {
         ProtoWriter out = new ProtoWriter();
         if (from != null) {
@@ -80,7 +87,7 @@ public record GossipMessage(
         return new GossipMessage(encoded, topic, data, from, number, signature, key);
     }
 
-    /** What was published. */
+    /** Returns the payload, which is empty if the field is absent. */
     public Bytes content() {
         return data == null ? Bytes.EMPTY : data;
     }
@@ -89,7 +96,7 @@ public record GossipMessage(
         return from != null && from.equals(peer);
     }
 
-    /** Who has published it, where it is signed. */
+    /** Returns the author, or empty if the message is unsigned. */
     public Optional<PeerId> author() {
         return from == null ? Optional.empty() : Optional.of(PeerId.of(from));
     }

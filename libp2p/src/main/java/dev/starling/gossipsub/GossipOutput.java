@@ -4,54 +4,61 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import java.util.List;
 
-/** What a {@link GossipMachine} wants. */
+/** An output of a {@link GossipMachine}. */
 public sealed interface GossipOutput {
-    /** What may be left out for a peer that takes too little, first to last. */
+    /**
+     * The priority of a frame, from lowest to highest. Frames of low priority are dropped first if a peer reads too
+     * slowly.
+     */
     enum Weight {
         GOSSIP,
         MESSAGE,
-        /** Never: without it the two sides would disagree from then on. */
+        /** The frame is never dropped, because the two peers' states would diverge without it. */
         FIRM
     }
 
     /**
-     * The same bytes for several peers, to be written as they are.
+     * Sends the same bytes unchanged to several peers.
      *
-     * @param frame one RPC with its length before it
+     * @param frame one RPC with its length prefix
      */
     record Send(List<PeerId> to, Bytes frame, Weight weight) implements GossipOutput {}
 
     /**
-     * A message of a topic that was joined; never an own one.
+     * Delivers a message of a joined topic. The host's own messages are never delivered.
      *
-     * @param via the neighbour that it came from
+     * @param via the neighbour that forwarded the message
      */
     record Delivered(Bytes id, GossipMessage message, PeerId via) implements GossipOutput {}
 
-    /** A validator is to say what this message is worth: {@link GossipInput.Judged}. */
+    /** Requests the validation of a message. The driver responds with {@link GossipInput.Judged}. */
     record Judge(Bytes id, GossipMessage message, PeerId via) implements GossipOutput {}
 
     /**
      * A message was published.
      *
-     * @param to who was sent it; to nobody when nobody is there, and then it goes to the first who come within seconds
+     * @param to the peers that it was sent to. If the list is empty, the message goes to the first peer that subscribes
+     *     within the next few seconds
      */
     record Published(long token, Bytes id, List<PeerId> to) implements GossipOutput {}
 
-    /** A neighbour has joined a topic that we have joined or publish to, or left it. */
+    /** A neighbour has subscribed to a topic or unsubscribed from it. */
     record Present(String topic, PeerId peer, boolean there) implements GossipOutput {}
 
-    /** A neighbour is in a mesh now, or in none any more: whether its connection is worth more than others. */
+    /**
+     * A neighbour has entered its first mesh or left its last one. The driver uses this to prefer the connections of
+     * mesh peers.
+     */
     record Meshed(PeerId peer, boolean wanted) implements GossipOutput {}
 
     /**
-     * Somebody to connect with.
+     * Requests a connection to a peer.
      *
-     * @param record signed addresses; empty for an explicit peer
-     * @param teller whose word it is that this peer is in a topic; the peer itself for an explicit one
+     * @param record the peer's signed peer record; empty for an explicit peer
+     * @param teller the neighbour that listed the peer in a PRUNE; for an explicit peer, that peer itself
      */
     record Seek(PeerId peer, Bytes record, PeerId teller) implements GossipOutput {}
 
-    /** Something was refused or left out. */
+    /** Input was rejected or dropped. */
     record Refused(GossipCount what) implements GossipOutput {}
 }

@@ -10,15 +10,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is told of messages: IHAVE, IWANT and IDONTWANT. */
+/** Sends and handles the gossip control messages IHAVE, IWANT and IDONTWANT. */
 final class GossipTalk {
-    /** Messages that are sent for the asking go together up to this length; rust takes no longer RPC. */
+    /**
+     * The size up to which responses to IWANT are batched into one RPC. rust-libp2p does not accept much larger RPCs.
+     */
     private static final int ANSWER_BYTES = 60_000;
 
     private final GossipContext context;
     private final GossipConfig.Gossip config;
     private final GossipConfig.Limits limits;
-    /** Those of whom something is to be forgotten at a heartbeat. */
+    /** The peers whose counters or IDONTWANT entries the heartbeat has to reset or expire. */
     private final Set<Neighbour> talkative = new LinkedHashSet<>();
 
     GossipTalk(GossipContext context) {
@@ -37,7 +39,7 @@ final class GossipTalk {
 
     // ---- IHAVE
 
-    /** Asks for what is not known. */
+    /** Handles IHAVE by requesting the messages that we have not seen. */
     void onHaving(Neighbour peer, List<Rpc.Having> all) {
         if (all.isEmpty() || !counts(peer)) {
             return;
@@ -48,7 +50,7 @@ final class GossipTalk {
             context.count(GossipCount.TOO_MANY);
             return;
         }
-        // As said, since the other side may know no other form.
+        // Maps each id to the form in which it was received, because the peer may not understand another form.
         Map<Bytes, Bytes> unknown = new LinkedHashMap<>();
         for (Rpc.Having having : all) {
             TopicState topic = context.topics.get(having.topic());
@@ -70,7 +72,7 @@ final class GossipTalk {
         }
     }
 
-    /** The id as we know it; what a peer writes shows what it reads. */
+    /** Converts a received id to the canonical form, and records the peer's format for the ids that we send to it. */
     private static Bytes read(Neighbour peer, TopicState topic, Bytes said) {
         if (!topic.rules.hasDefaultIds()) {
             return said;
@@ -82,7 +84,7 @@ final class GossipTalk {
         return id;
     }
 
-    /** An id without a topic: as it is where that is known, else as one of another form. */
+    /** Converts an id whose topic is unknown. An id that is in the seen cache is used as it is. */
     private Bytes read(Bytes said) {
         return context.seen.has(said) ? said : IdForm.read(said);
     }
@@ -91,7 +93,7 @@ final class GossipTalk {
         return topic.rules.hasDefaultIds() ? peer.form.write(id, message) : id;
     }
 
-    /** Tells some of those who are not in the mesh what there was. */
+    /** Sends IHAVE for recent messages to a random selection of non-mesh peers. */
     void gossip(TopicState topic) {
         List<MessageCache.Kept> told = context.cache.isEmpty() ? List.of() : context.cache.told(topic.name);
         if (told.isEmpty()) {
@@ -115,7 +117,7 @@ final class GossipTalk {
                 told.forEach(kept -> written.add(write(peer, topic, kept.id, kept.message)));
                 return written;
             });
-            // Others for each peer, where there are too many: together they hear of all.
+            // If there are too many ids, each peer gets a different sample, so that together they cover all messages.
             List<Bytes> some = ids.size() <= limits.idsMax() ? ids : context.first(ids, limits.idsMax());
             context.count(GossipCount.IHAVE_SENT);
             context.tell(peer).having(topic.name, some, limits.controlBytes());
@@ -124,7 +126,7 @@ final class GossipTalk {
 
     // ---- IWANT
 
-    /** Sends what is asked for, a few times at most. */
+    /** Handles IWANT by sending the requested messages, each a limited number of times. */
     void onAsked(Neighbour peer, List<Bytes> ids) {
         if (ids.isEmpty() || !counts(peer)) {
             return;
@@ -168,7 +170,7 @@ final class GossipTalk {
 
     // ---- IDONTWANT
 
-    /** Copies of these are not needed any more. */
+    /** Handles IDONTWANT by recording that the peer needs no copies of these messages. */
     void onUnwanted(Neighbour peer, List<Bytes> ids, long tick) {
         if (ids.isEmpty()) {
             return;
@@ -188,7 +190,7 @@ final class GossipTalk {
         }
     }
 
-    /** A long message is there: those who are about to send it as well can spare themselves the trouble. */
+    /** Sends IDONTWANT for a large message to the mesh, so that those peers do not send duplicates. */
     void announce(TopicState topic, Bytes id, GossipMessage message, @Nullable Neighbour from) {
         if (message.content().length() < config.announceBytes()) {
             return;

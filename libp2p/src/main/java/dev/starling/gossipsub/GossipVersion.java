@@ -4,17 +4,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What two peers speak with each other, oldest first. */
+/** A pubsub protocol version. The constants are ordered from oldest to newest. */
 public enum GossipVersion {
-    /** Everything to everybody: no mesh, no gossip. */
+    /** FloodSub: every message goes to every subscriber, without a mesh or gossip. */
     FLOODSUB("/floodsub/1.0.0"),
-    /** Mesh and gossip. */
+    /** GossipSub 1.0, with mesh and gossip. */
     V1_0("/meshsub/1.0.0"),
-    /** PRUNE names a back-off and other peers. */
+    /** Adds backoff and peer exchange to PRUNE. */
     V1_1("/meshsub/1.1.0"),
-    /** IDONTWANT. */
+    /** Adds IDONTWANT. */
     V1_2("/meshsub/1.2.0"),
-    /** Extensions. */
+    /** Adds extensions. */
     V1_3("/meshsub/1.3.0");
 
     private final String protocol;
@@ -23,17 +23,17 @@ public enum GossipVersion {
         this.protocol = protocol;
     }
 
-    /** The protocol id. */
+    /** Returns the protocol id. */
     public String protocol() {
         return protocol;
     }
 
-    /** All, newest first. */
+    /** Returns all versions, newest first. */
     public static List<GossipVersion> newestFirst() {
         return Arrays.asList(values()).reversed();
     }
 
-    /** The version of a protocol id. */
+    /** Returns the version with the given protocol id, or empty if the id is unknown. */
     public static Optional<GossipVersion> of(String protocol) {
         return Arrays.stream(values())
                 .filter(version -> version.protocol.equals(protocol))

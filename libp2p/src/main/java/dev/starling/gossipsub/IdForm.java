@@ -7,25 +7,28 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * How a peer writes {@link MessageIds#DEFAULT}. The implementations differ, and with them would gossip be in vain; all forms say the
- * same, so that one can be made of another.
+ * The format in which a peer encodes the default message id ({@link MessageIds#DEFAULT}). The implementations differ,
+ * which would make gossip between them useless. All formats carry the same information, so ids can be converted.
  */
 public enum IdForm {
-    /** The author's peer id and the number, as in go-libp2p. */
+    /** The author's peer id followed by the sequence number, as in go-libp2p. */
     PEER_ID,
-    /** The author's public key and the number, as in js-libp2p. */
+    /** The author's public key followed by the sequence number, as in js-libp2p. */
     PUBLIC_KEY,
-    /** The author's peer id in base58 and the number in decimal, as in rust-libp2p. */
+    /** The author's peer id in base58 followed by the sequence number in decimal, as in rust-libp2p. */
     TEXT;
 
     private static final int NUMBER_BYTES = 8;
     private static final Bytes INLINE = Bytes.fromHex("0024");
     private static final Bytes ED25519 = Bytes.fromHex("08011220");
     private static final int ED25519_ID_BYTES = ED25519.length() + 32 + NUMBER_BYTES;
-    /** How long peer ids are in base58, by what they begin with: Ed25519, secp256k1, hashed ones. */
+    /** The prefixes and lengths of base58 peer ids: Ed25519, secp256k1 and hashed keys. */
     private static final String[][] TEXTS = {{"12D3KooW", "52"}, {"16Uiu2HA", "53"}, {"Qm", "46"}};
 
-    /** The form of whoever calls itself so; they can be known by {@link #in} as well, once they have said an id. */
+    /**
+     * Returns the format used by the implementation with this agent version. Once a peer has sent an id, {@link #in}
+     * can detect its format as well.
+     */
     public static IdForm ofAgent(String agentVersion) {
         if (agentVersion.startsWith("js-libp2p") || agentVersion.startsWith("helia")) {
             return PUBLIC_KEY;
@@ -33,7 +36,7 @@ public enum IdForm {
         return agentVersion.startsWith("rust-libp2p") ? TEXT : PEER_ID;
     }
 
-    /** How a peer of this form names a message whose {@link MessageIds#DEFAULT} is given. */
+    /** Converts the canonical id of a message ({@link MessageIds#DEFAULT}) to this format. */
     Bytes write(Bytes id, GossipMessage message) {
         Bytes from = message.from();
         Bytes number = message.number();
@@ -56,7 +59,7 @@ public enum IdForm {
         return ByteBuffer.wrap(number.shared()).getLong();
     }
 
-    /** The form in which this is written, as far as one can see. */
+    /** Guesses the format of a received id from its first byte. */
     static IdForm in(Bytes said) {
         if (said.length() > NUMBER_BYTES && said.at(0) == ED25519.at(0)) {
             return PUBLIC_KEY;
@@ -64,7 +67,7 @@ public enum IdForm {
         return said.length() > NUMBER_BYTES && (said.at(0) == '1' || said.at(0) == 'Q') ? TEXT : PEER_ID;
     }
 
-    /** The same id as {@link MessageIds#DEFAULT} has it; what is none of the others stays as it is. */
+    /** Converts a received id to the format of {@link MessageIds#DEFAULT}. An unrecognized id is returned unchanged. */
     static Bytes read(Bytes said) {
         try {
             return switch (in(said)) {

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Who is in the mesh of each topic: GRAFT, PRUNE and what is put right at each heartbeat. */
+/**
+ * Maintains the mesh of each topic. It sends and handles GRAFT and PRUNE, and rebalances the mesh at each heartbeat.
+ */
 final class MeshKeeper {
     private static final long SECOND = 1_000_000_000L;
 
@@ -27,7 +29,7 @@ final class MeshKeeper {
         for (Neighbour peer : context.neighbours.values()) {
             context.tell(peer).subscription(topic.name, /* joins= */ true);
         }
-        // Those we have published to are known to listen.
+        // Prefer the fanout peers, which are known to be subscribed.
         context.choose(topic.fanout, config.wanted(), peer -> fits(topic, peer)).forEach(peer -> graft(topic, peer));
         topic.fanout.clear();
         fill(topic, config.wanted());
@@ -55,7 +57,7 @@ final class MeshKeeper {
                 .forEach(peer -> graft(topic, peer));
     }
 
-    /** A neighbour is in the topic now: a mesh that is too small has waited for it. */
+    /** Grafts a new subscriber immediately if the mesh is too small. */
     void subscribed(TopicState topic, Neighbour peer) {
         if (topic.joined && topic.mesh.size() < config.low() && fits(topic, peer)) {
             graft(topic, peer);
@@ -94,7 +96,7 @@ final class MeshKeeper {
                 .prune(topic.name, old || !exchange ? List.of() : others(topic, peer), old ? 0 : backOffNs / SECOND);
     }
 
-    /** Others in the topic who can be reached by their own word. */
+    /** Selects the peers for peer exchange: other subscribers for which we have a signed peer record. */
     private List<Rpc.Exchanged> others(TopicState topic, Neighbour except) {
         return context
                 .choose(
@@ -106,12 +108,12 @@ final class MeshKeeper {
                 .toList();
     }
 
-    // ---- what others say
+    // ---- received control messages
 
     void onGraft(Neighbour peer, TopicState topic) {
         context.count(GossipCount.GRAFT_RECEIVED);
         if (!topic.joined || topic.mesh.contains(peer)) {
-            // Unknown topics are not answered: whoever tries many would learn from it.
+            // A GRAFT for an unknown topic gets no response, because a peer could otherwise probe for topics.
             return;
         }
         long nowNs = context.nowNs();
@@ -129,7 +131,8 @@ final class MeshKeeper {
             context.count(GossipCount.GRAFT_REFUSED);
             prune(topic, peer, pruneNs, /* exchange= */ false);
         } else if (topic.mesh.size() >= config.high() && !peer.outbound) {
-            // Whoever only dials in could fill the mesh with friends.
+            // A full mesh accepts only outbound peers. Otherwise an attacker could fill it with Sybil peers that dial
+            // us.
             context.count(GossipCount.GRAFT_REFUSED);
             prune(topic, peer, pruneNs, context.config.exchange());
         } else {
@@ -142,7 +145,7 @@ final class MeshKeeper {
         gone(topic, peer);
         GossipConfig.BackOff limits = context.config.backOff();
         long seconds = said.backOffSeconds();
-        // Unsigned on the wire, and anybody's word: compared before it is multiplied.
+        // The value is unsigned on the wire and untrusted, so it is range-checked before the multiplication.
         long backOffNs = seconds == 0
                 ? limits.pruneNs()
                 : seconds < 0 || seconds > limits.maxNs() / SECOND ? limits.maxNs() : seconds * SECOND;
@@ -164,7 +167,7 @@ final class MeshKeeper {
             if (!context.neighbours.containsKey(peer)) {
                 PeerRecord record = PeerRecord.open(SignedEnvelope.of(named.record()));
                 if (!record.peerId().equals(peer)) {
-                    throw new IllegalArgumentException("the record is another peer's");
+                    throw new IllegalArgumentException("the signed peer record belongs to another peer");
                 }
                 context.out(new GossipOutput.Seek(peer, named.record(), teller.id));
             }
@@ -200,7 +203,10 @@ final class MeshKeeper {
         }
     }
 
-    /** The best stay, and some by chance, so that nobody gets in by a good score alone; enough of those that we have dialed. */
+    /**
+     * Prunes an oversized mesh. It retains the best-scoring peers, enough outbound peers, and some random ones so that
+     * a high score alone cannot capture the mesh.
+     */
     private void letGo(TopicState topic) {
         List<Neighbour> ranked = new ArrayList<>(topic.mesh);
         context.first(ranked, ranked.size());

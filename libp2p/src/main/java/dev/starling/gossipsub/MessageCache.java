@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of the last heartbeats, for whoever asks for them. Only what was found good is here. */
+/** The message cache (mcache). It holds the validated messages of the last few heartbeats, to serve IWANT requests. */
 final class MessageCache {
-    /** One message, and how often each peer got it for the asking. */
+    /** A cached message, with the number of times that each peer has requested it. */
     static final class Kept {
         final Bytes id;
         final GossipMessage message;
-        /** An own one that nobody has been sent yet. */
+        /** Whether this is our own message and has not been sent to any peer yet. */
         boolean unheard;
 
         private final Map<Neighbour, Integer> answers = new HashMap<>(2);
@@ -26,7 +26,7 @@ final class MessageCache {
             this.message = message;
         }
 
-        /** How often this peer got it, this time included. */
+        /** Counts a request by {@code peer}, and returns the number of its requests including this one. */
         int answer(Neighbour peer) {
             return answers.merge(peer, 1, Integer::sum);
         }
@@ -36,7 +36,7 @@ final class MessageCache {
     private final int told;
     private final long bytesMax;
     private final Map<Bytes, Kept> messages = new HashMap<>();
-    /** By heartbeat, the present one first. */
+    /** One window of messages per heartbeat, the current window first. */
     private final Deque<Deque<Kept>> history = new ArrayDeque<>();
 
     private long bytes;
@@ -81,7 +81,7 @@ final class MessageCache {
         return messages.get(id);
     }
 
-    /** What gossip in this topic is about. */
+    /** Returns the messages of the topic that are recent enough to be advertised with IHAVE. */
     List<Kept> told(String topic) {
         List<Kept> found = new ArrayList<>();
         int window = 0;
@@ -98,7 +98,7 @@ final class MessageCache {
         return found;
     }
 
-    /** Own messages in this topic that nobody was there for; they are heard from now on. */
+    /** Returns our own messages in the topic that had no recipient, and marks them as sent. */
     List<Kept> takeUnheard(String topic) {
         List<Kept> found = new ArrayList<>(0);
         for (Deque<Kept> one : history.reversed()) {
@@ -112,7 +112,7 @@ final class MessageCache {
         return found;
     }
 
-    /** A heartbeat has passed. */
+    /** Starts a new window at a heartbeat, and drops the oldest one if the cache has too many. */
     void shift() {
         history.addFirst(new ArrayDeque<>());
         if (history.size() > windows) {
@@ -120,7 +120,6 @@ final class MessageCache {
         }
     }
 
-    /** Whether there is anything to forget. */
     boolean isEmpty() {
         return messages.isEmpty();
     }

@@ -3,10 +3,16 @@ package dev.starling.gossipsub;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 
-/** What names a message of a topic. All of its peers have to use the same, or gossip between them is in vain. */
+/**
+ * The message id function of a topic. All peers in the topic must use the same function, or gossip between them has no
+ * effect.
+ */
 @FunctionalInterface
 public interface MessageIds {
-    /** Author and number, as the specification has it; the SHA-256 of the content where a message has no author. */
+    /**
+     * The author followed by the sequence number, as in the specification. For a message without an author, the id is
+     * the SHA-256 hash of the payload.
+     */
     MessageIds DEFAULT = message -> {
         Bytes from = message.from();
         Bytes number = message.number();
@@ -15,6 +21,6 @@ public interface MessageIds {
                 : Bytes.concat(from, number);
     };
 
-    /** The name; the same for every copy of a message. Must not throw. */
+    /** Returns the id, which must be the same for every copy of a message. This method must not throw. */
     Bytes of(GossipMessage message);
 }

@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The way of a message: known already? signed? judged? Then it is delivered and passed on. */
+/**
+ * Processes pubsub messages: deduplication, signature verification, validation, delivery and forwarding. It also
+ * publishes the host's own messages.
+ */
 final class MessagePath {
-    /** A validator that needs longer has forgotten it. */
+    /** The validation timeout. A message that has no result after this time is dropped. */
     private static final long JUDGED_WITHIN_NS = 30_000_000_000L;
 
     private record Waiting(TopicState topic, GossipMessage message, Neighbour via, SeenMessages.Entry entry) {}
@@ -32,7 +35,7 @@ final class MessagePath {
         waiting = new ExpiringMap<>(context.config.limits().judgedMax());
     }
 
-    // ---- others' messages
+    // ---- received messages
 
     void receive(Neighbour via, GossipMessage message) {
         TopicState topic = context.topics.get(message.topic());
@@ -62,20 +65,21 @@ final class MessagePath {
         } else if (message.isFrom(self)) {
             passOver(id, message, GossipCount.NOT_OURS);
         } else if (!authorship.holds(message)) {
-            // Not remembered: the true message with this id may still come.
+            // The id is not marked as seen, because the genuine message with this id may still arrive.
             context.count(GossipCount.BAD_SIGNATURE);
             via.standing.invalid(topic);
         } else {
             context.count(GossipCount.RECEIVED);
             context.promises.kept(id);
             SeenMessages.Entry entry = context.seen.add(id, numbered, nowNs, context.epochMs());
-            // Only now: with a forged message somebody could else keep others from sending the true one.
+            // IDONTWANT follows the signature check. Otherwise a forged message could stop peers from sending the
+            // genuine one.
             talk.announce(topic, id, message, via);
             judge(id, new Waiting(topic, message, via, entry));
         }
     }
 
-    /** Whoever was asked for it has kept his word, though it is of no use here. */
+    /** Drops a message. If its signature is valid, it still fulfils the IWANT promises for its id. */
     private void passOver(Bytes id, GossipMessage message, GossipCount why) {
         context.count(why);
         if (context.promises.has(id) && authorship.holds(message)) {
@@ -88,7 +92,7 @@ final class MessagePath {
         return message.content().length() > most;
     }
 
-    /** A copy: it says something of who has sent it. */
+    /** Handles a duplicate, which affects the score of its sender. */
     private void again(Neighbour via, TopicState topic, SeenMessages.Entry known) {
         context.count(GossipCount.DUPLICATES);
         switch (known.state) {
@@ -108,7 +112,7 @@ final class MessagePath {
         if (!message.topic.rules.judged()) {
             accept(id, message);
         } else if (waiting.size() >= context.config.limits().judgedMax()) {
-            // Another copy may come when there is room again.
+            // Forget the id, so that a later copy can be validated when the queue has room.
             context.seen.remove(id);
             context.count(GossipCount.UNJUDGED);
         } else {
@@ -177,7 +181,7 @@ final class MessagePath {
         }
     }
 
-    /** Explicit peers, and those who know no mesh. */
+    /** Returns whether the peer receives every message, which applies to explicit peers and FloodSub peers. */
     private boolean takesAll(Neighbour peer) {
         return context.isExplicit(peer)
                 || (!peer.version.hasMesh()
@@ -192,7 +196,7 @@ final class MessagePath {
         }
     }
 
-    // ---- own messages
+    // ---- publishing
 
     void publish(long token, TopicState topic, Bytes data) {
         GossipMessage message = authorship.publish(topic.name, data, context.epochMs());
@@ -231,7 +235,7 @@ final class MessagePath {
         return to;
     }
 
-    /** The same peers each time, for a while. */
+    /** Fills and returns the topic's fanout set, and extends its TTL. */
     private Set<Neighbour> fanout(TopicState topic, double threshold) {
         topic.fanoutUntilNs = context.nowNs() + context.config.mesh().fanoutNs();
         topic.fanout.addAll(context.choose(
@@ -241,7 +245,7 @@ final class MessagePath {
         return topic.fanout;
     }
 
-    /** Somebody has come for whom messages were published a moment ago. */
+    /** Sends a new subscriber the recently published messages that had no recipient. */
     void subscribed(TopicState topic, Neighbour peer) {
         if (!context.cache.isEmpty()) {
             List<GossipMessage> unheard = new ArrayList<>(0);

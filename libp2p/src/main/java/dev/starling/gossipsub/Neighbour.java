@@ -9,36 +9,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A peer that we have a stream to, as long as that is so. */
+/** The GossipSub state of a connected peer. It exists as long as our outbound stream to that peer is open. */
 final class Neighbour {
     final PeerId id;
     final GossipVersion version;
     final boolean outbound;
     final Optional<IpAddress> ip;
     final Standing standing;
-    /** Whether its word on others counts, whatever its score. */
+    /** Whether the peer's exchange lists are accepted regardless of its score. */
     final boolean trusted;
-    /** How it writes ids. */
+    /** The peer's message id format. */
     IdForm form;
-    /** Its own word on where it is reached, signed; empty for none. */
+    /** The peer's signed peer record, or empty if it is unknown. */
     Bytes record = Bytes.EMPTY;
 
     final Set<TopicState> topics = new LinkedHashSet<>(4);
     final Unsaid unsaid = new Unsaid();
 
-    /** In how many meshes it is. */
+    /** The number of meshes that contain the peer. */
     int meshes;
 
-    // Since the last heartbeat.
+    // The next four counters are reset at each heartbeat.
     int ihaves;
     int asked;
     int iwants;
     int unwantedIds;
 
-    /** What it has said that it needs no copy of, and in which heartbeat. */
+    /** The ids from the peer's IDONTWANT messages, each with the heartbeat in which it arrived. */
     final Map<Bytes, Long> unwanted = new LinkedHashMap<>(4);
 
-    /** Whether an RPC has come: extensions are said in the first one only. */
+    /** Whether an RPC has been received. Extensions are announced only in the first one. */
     boolean heard;
 
     Neighbour(GossipInput.PeerUp up, Standing standing) {

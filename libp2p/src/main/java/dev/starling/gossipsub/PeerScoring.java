@@ -1,20 +1,20 @@
 package dev.starling.gossipsub;
 
 /**
- * What counts for and against a peer (gossipsub-v1.1.md, "Peer Scoring"), beside what it does in topics: parts 5 to 7. Whatever counts
- * against somebody has a negative weight.
+ * The topic-independent peer scoring parameters, P5 to P7 (gossipsub-v1.1.md, "Peer Scoring"). Penalties have negative
+ * weights.
  *
- * @param topicsMax what topics may add up to
- * @param ofApplication weight of what the application says, part 5
- * @param ofAddress weight of the square of how many peers too many come from one address, part 6
- * @param peersOfAddress so many are not too many; private addresses count for nobody
- * @param ofBehaviour weight of the square of misdeeds, part 7
- * @param misdeedsFree so many count for nothing
- * @param fading what is left of misdeeds after each decay
- * @param decayNs how often everything fades
- * @param zero what is less than that is nothing
- * @param retainNs how long the score of somebody who has gone is remembered
- * @param thresholds what follows from a score
+ * @param topicsMax the cap on the sum of the topic scores
+ * @param ofApplication the weight of the application-specific score (P5)
+ * @param ofAddress the weight of the IP colocation factor, the square of the number of excess peers on one address (P6)
+ * @param peersOfAddress the number of peers on one address that carries no penalty; private addresses are exempt
+ * @param ofBehaviour the weight of the square of the behaviour penalty counter (P7)
+ * @param misdeedsFree the threshold up to which the behaviour penalty counter has no effect
+ * @param fading the factor by which the behaviour penalty counter is multiplied at each decay
+ * @param decayNs the decay interval
+ * @param zero the value below which a decaying counter is set to zero
+ * @param retainNs the time for which the score of a disconnected peer is retained
+ * @param thresholds the score thresholds
  */
 public record PeerScoring(
         double topicsMax,
@@ -30,18 +30,19 @@ public record PeerScoring(
         Thresholds thresholds) {
     private static final long SECOND = 1_000_000_000L;
 
-    /** As js has it. */
+    /** The values that js-libp2p uses. */
     public static final PeerScoring DEFAULT =
             new PeerScoring(10, 1, -5, 10, -10, 0, 0.2, SECOND, 0.1, 3600 * SECOND, Thresholds.DEFAULT);
 
-    /** Checks the signs. */
+    /** Checks the signs of the weights and the range of the decay parameters. */
     public PeerScoring {
         if (ofAddress > 0 || ofBehaviour > 0 || ofApplication < 0 || fading <= 0 || fading >= 1 || decayNs < 1) {
-            throw new IllegalArgumentException("what counts against a peer has a negative weight, and fades");
+            throw new IllegalArgumentException(
+                    "invalid peer scoring parameters: they must satisfy ofAddress <= 0, ofBehaviour <= 0, ofApplication >= 0, 0 < fading < 1 and decayNs > 0");
         }
     }
 
-    /** The same with so many peers of one address. */
+    /** Returns a copy with the given IP colocation threshold. */
     public PeerScoring peersOfAddress(int value) {
         return new PeerScoring(
                 topicsMax,
@@ -58,22 +59,22 @@ public record PeerScoring(
     }
 
     /**
-     * What follows from a score. One below 0 is enough to be out of every mesh.
+     * The score thresholds. In addition, any negative score excludes a peer from every mesh.
      *
-     * @param gossip below it no gossip goes to a peer, and none is taken
-     * @param publish below it own messages are not sent to it
-     * @param graylist below it nothing of it is read
-     * @param exchange from it on it may name others
-     * @param improve a mesh whose median is lower looks for better peers
+     * @param gossip the score below which no gossip is sent to a peer or accepted from it
+     * @param publish the score below which our own messages are not sent to a peer
+     * @param graylist the score below which all RPCs from a peer are ignored
+     * @param exchange the minimum score at which a peer's exchange lists are accepted
+     * @param improve the median mesh score below which opportunistic grafting starts
      */
     public record Thresholds(double gossip, double publish, double graylist, double exchange, double improve) {
         static final Thresholds DEFAULT = new Thresholds(-10, -50, -80, 10, 1);
 
-        /** Checks the order. */
+        /** Checks the order of the thresholds. */
         public Thresholds {
             if (gossip > 0 || publish > gossip || graylist > publish || exchange < 0 || improve < 0) {
                 throw new IllegalArgumentException(
-                        "thresholds fall from gossip over publish to graylist, none of them above 0");
+                        "invalid score thresholds: they must satisfy graylist <= publish <= gossip <= 0, exchange >= 0 and improve >= 0");
             }
         }
     }

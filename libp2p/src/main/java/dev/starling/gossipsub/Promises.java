@@ -8,11 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whoever says that he has a message is to send it when asked (gossipsub-v1.1.md, "Spam Protection Measures"). */
+/**
+ * Tracks IWANT promises: a peer that advertises a message must deliver it on request (gossipsub-v1.1.md, "Spam
+ * Protection Measures").
+ */
 final class Promises {
     private record Promise(Bytes id, Neighbour of) {}
 
-    /** Until when; as all may take equally long, the first is due first. */
+    /** The deadline of each promise. All promises have the same timeout, so insertion order is deadline order. */
     private final Map<Promise, Long> due = new LinkedHashMap<>();
 
     private final Map<Bytes, List<Promise>> byId = new HashMap<>();
@@ -28,7 +31,7 @@ final class Promises {
         return byId.containsKey(id);
     }
 
-    /** The message is there, from whomever. */
+    /** Fulfils all promises for a message that has arrived, regardless of its sender. */
     void kept(Bytes id) {
         if (!byId.isEmpty()) {
             List<Promise> all = byId.remove(id);
@@ -38,7 +41,7 @@ final class Promises {
         }
     }
 
-    /** Who has not kept his word, as often as that. */
+    /** Removes the expired promises and returns their peers, with one entry per broken promise. */
     List<Neighbour> broken(long nowNs) {
         List<Neighbour> found = new ArrayList<>(0);
         while (!due.isEmpty()) {

@@ -4,13 +4,13 @@ import dev.starling.core.Bytes;
 import java.util.List;
 
 /**
- * What one peer says to another at once.
+ * A decoded GossipSub RPC.
  *
- * @param asked ids of IWANT
- * @param unwanted ids of IDONTWANT
- * @param grafts topics of GRAFT
- * @param testExtension whether the sender speaks it
- * @param leftOut entries beyond the limits
+ * @param asked the ids in IWANT
+ * @param unwanted the ids in IDONTWANT
+ * @param grafts the topics in GRAFT
+ * @param testExtension whether the sender supports the test extension
+ * @param leftOut the number of entries that were dropped because they exceeded a limit
  */
 record Rpc(
         List<Subscribing> subscriptions,
@@ -22,24 +22,24 @@ record Rpc(
         List<Pruning> prunes,
         boolean testExtension,
         int leftOut) {
-    /** A peer joins a topic, or leaves it. */
+    /** A subscription to a topic, or its cancellation. */
     record Subscribing(String topic, boolean joins) {}
 
-    /** IHAVE. */
+    /** An IHAVE control message. */
     record Having(String topic, List<Bytes> ids) {}
 
     /**
-     * PRUNE.
+     * A PRUNE control message.
      *
-     * @param backOffSeconds unsigned; 0 where none was said
+     * @param backOffSeconds the backoff as an unsigned number, or 0 if the field is absent
      */
     record Pruning(String topic, List<Exchanged> peers, long backOffSeconds) {}
 
     /**
-     * Somebody else in the topic.
+     * A peer exchange entry, which names another peer in the topic.
      *
-     * @param peer an id
-     * @param record signed by that peer; empty for none
+     * @param peer the peer id
+     * @param record that peer's signed peer record, or empty if it is absent
      */
     record Exchanged(Bytes peer, Bytes record) {}
 }

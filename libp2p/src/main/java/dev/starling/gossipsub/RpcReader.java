@@ -6,15 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads an {@link Rpc}. Nothing is kept beyond the limits: what is too much is passed over and counted, since one talkative peer is no
- * reason to lose the messages that came along.
+ * Decodes an {@link Rpc}. Entries beyond the limits are skipped and counted. The rest of the RPC is still used, so that
+ * excess control data does not cause the loss of the messages that accompany it.
  */
 final class RpcReader {
-    /** Number of the extension for tests, in both places (gossipsub/extensions/extensions.proto). */
+    /**
+     * The field number of the test extension in both ControlExtensions and RPC (gossipsub/extensions/extensions.proto).
+     */
     static final int TEST_EXTENSION = 6492434;
 
     private final GossipConfig.Limits limits;
-    // Most say one thing only.
+    // Most RPCs contain only one kind of entry, so the lists are allocated on demand.
     private List<Rpc.Subscribing> subscriptions = List.of();
     private List<GossipMessage> messages = List.of();
     private List<Rpc.Having> having = List.of();
@@ -30,7 +32,11 @@ final class RpcReader {
         this.limits = limits;
     }
 
-    /** @throws IllegalArgumentException for bytes that are none */
+    /**
+     * Decodes an RPC.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid RPC
+     */
     static Rpc read(Bytes encoded, GossipConfig.Limits limits) {
         return new RpcReader(limits).rpc(ProtoReader.of(encoded), encoded.length());
     }
@@ -65,7 +71,9 @@ final class RpcReader {
         return false;
     }
 
-    /** A name that is too long is nobody's topic here. */
+    /**
+     * Reads a topic name. An oversized name is counted as dropped and yields the empty string, which matches no topic.
+     */
     private String topic(ProtoReader in) {
         Bytes name = in.bytes(Integer.MAX_VALUE);
         if (name.length() > limits.topicBytesMax()) {

@@ -12,9 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages there were, for some minutes. What is older cannot be told from what is new by its id; but as an author's numbers grow,
- * a number below one that is forgotten already belongs to an old message, which somebody plays again. That is believed only of
- * authors who count from the calendar in nanoseconds: js-libp2p draws its numbers by chance, and others begin anew in each life.
+ * The seen cache, which holds the ids of the messages of the last few minutes.
+ *
+ * <p>It also detects replays of older messages. An author's sequence numbers increase, so a number at or below one that
+ * has already expired belongs to an old message. This rule applies only to authors whose numbers are timestamps in
+ * nanoseconds, because js-libp2p picks random numbers and other implementations restart their count in each process
+ * run.
  */
 final class SeenMessages {
     private static final int NUMBER_BYTES = 8;
@@ -23,7 +26,7 @@ final class SeenMessages {
 
     private static final long NS_PER_MS = 1_000_000L;
     private static final long DAY_MS = 24 * 3600 * 1000L;
-    /** In place of the highest number of an author whose numbers say nothing of age. */
+    /** Replaces the highest expired sequence number for an author whose numbers do not indicate a message's age. */
     private static final long UNORDERED = -1;
 
     enum State {
@@ -33,15 +36,15 @@ final class SeenMessages {
         IGNORED
     }
 
-    /** One message. */
+    /** The validation state of one seen message. */
     static final class Entry {
         private final long untilNs;
-        /** Whether its id is author and a number from the calendar. */
+        /** Whether the id consists of the author and a sequence number that is a timestamp. */
         private final boolean numbered;
 
         State state = State.UNJUDGED;
         long judgedNs;
-        /** Who has sent it while it was not judged yet, beside the first. */
+        /** The peers other than the first that sent the message while its validation was pending. */
         @Nullable
         List<Neighbour> others;
 
@@ -73,7 +76,7 @@ final class SeenMessages {
 
     private final int most;
     private final long lifeNs;
-    /** As all live equally long, the oldest stands first. */
+    /** All entries have the same TTL, so the oldest comes first. */
     private final Map<Bytes, Entry> entries = new LinkedHashMap<>();
 
     private final ExpiringMap<Bytes, Long> forgotten = new ExpiringMap<>(AUTHORS_MAX);
@@ -92,7 +95,11 @@ final class SeenMessages {
         return entries.containsKey(id);
     }
 
-    /** @param numbered whether the id is {@link MessageIds#DEFAULT} of a signed message */
+    /**
+     * Marks a message as seen.
+     *
+     * @param numbered whether the id is the {@link MessageIds#DEFAULT} id of a signed message
+     */
     Entry add(Bytes id, boolean numbered, long nowNs, long epochMs) {
         if (entries.size() >= most) {
             forgetFirst(nowNs);
@@ -110,13 +117,16 @@ final class SeenMessages {
         entries.remove(id);
     }
 
-    /** Whether a message that is not known is one that has been forgotten. */
+    /** Returns whether an id that is not in the cache belongs to a message that has already expired from it. */
     boolean isOld(Bytes id, long nowNs, long epochMs) {
         Long highest = forgotten.get(author(id), nowNs);
         return highest != null && highest != UNORDERED && isDated(id, epochMs) && number(id) <= highest;
     }
 
-    /** Whether the number is a moment of the last year: go-libp2p and rust-libp2p count on from their start. */
+    /**
+     * Returns whether the sequence number is a timestamp within the last year. go-libp2p and rust-libp2p count up from
+     * their start time.
+     */
     private static boolean isDated(Bytes id, long epochMs) {
         long ageMs = epochMs - number(id) / NS_PER_MS;
         return ageMs > -DAY_MS && ageMs < 365 * DAY_MS;

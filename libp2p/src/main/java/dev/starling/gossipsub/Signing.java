@@ -1,9 +1,9 @@
 package dev.starling.gossipsub;
 
-/** Who vouches for messages; all peers of a network have to agree. */
+/** The message signature policy. All peers of a network must use the same policy. */
 public enum Signing {
-    /** Every message says who has published it, and is signed by them. */
+    /** Every message names its author and carries the author's signature. */
     STRICT_SIGN,
-    /** No message says anything of its author. */
+    /** No message contains an author, a sequence number, a signature or a key. */
     STRICT_NO_SIGN
 }

@@ -5,28 +5,34 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one peer has done, and what it counts; outlives its connection for a while. */
+/**
+ * The score of one peer and the counters that it is computed from. A negative score outlives the connection for a
+ * while.
+ */
 final class Standing {
     final PeerId peer;
     private final PeerScoring scoring;
     private final Map<String, InTopic> topics = new LinkedHashMap<>(4);
     private double misdeeds;
     private double ofApplication;
-    /** Others of the same address, while connected. */
+    /**
+     * The counter that is shared with other peers on the same IP address; null while disconnected or if the address is
+     * exempt.
+     */
     @Nullable
     SameAddress address;
 
-    /** All but part 6, which others change. */
+    /** The cached score without P6, which depends on other peers. */
     private double known;
 
     private boolean stale;
 
-    /** How many peers are connected from one address. */
+    /** The number of peers that are connected from one IP address. */
     static final class SameAddress {
         int peers;
     }
 
-    /** Parts 1 to 4. */
+    /** The counters of one topic, for P1 to P4. */
     private static final class InTopic {
         final TopicScoring scoring;
         boolean inMesh;
@@ -115,7 +121,10 @@ final class Standing {
         stale = true;
     }
 
-    /** What is missing at this moment stays on the account: nobody leaves the mesh to be rid of it. */
+    /**
+     * Records a prune. The current delivery deficit becomes a sticky penalty (P3b), so that a peer cannot escape it by
+     * leaving the mesh.
+     */
     void pruned(TopicState topic) {
         InTopic in = topics.get(topic.name);
         if (in == null) {
@@ -128,14 +137,14 @@ final class Standing {
         stale = true;
     }
 
-    /** A valid message came from this peer before all others. */
+    /** Records that this peer was the first to deliver a valid message. */
     void first(TopicState topic) {
         InTopic in = in(topic);
         in.first = Math.min(in.first + 1, in.scoring.firstMax());
         passedOn(in);
     }
 
-    /** Likewise, a moment after the first. */
+    /** Records that this peer delivered a valid message shortly after its first delivery. */
     void alsoPassedOn(TopicState topic) {
         passedOn(in(topic));
     }

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Everybody's {@link Standing}. Who leaves with a bad one has it again on coming back. */
+/**
+ * Manages the {@link Standing} of every peer. A peer that disconnects with a negative score gets it back when it
+ * reconnects.
+ */
 final class Standings {
     private final PeerScoring scoring;
     private final ExpiringMap<PeerId, Standing> gone;
@@ -18,12 +21,18 @@ final class Standings {
         gone = new ExpiringMap<>(goneMax);
     }
 
-    /** Many in one home or office are neighbours, not one who pretends to be many. */
+    /**
+     * Returns whether the IP colocation penalty applies. Many peers in one private network are normal and do not
+     * indicate a Sybil attack.
+     */
     private static boolean counts(IpAddress ip) {
         return !ip.isLoopback() && !ip.isPrivate();
     }
 
-    /** Whoever has one IPv6 address has 2^64 of them. */
+    /**
+     * Returns the unit by which peers are counted. For IPv6 this is the /64 prefix, because one host controls all its
+     * addresses.
+     */
     private static IpAddress unit(IpAddress ip) {
         return ip.v4() ? ip : ip.prefix();
     }
@@ -39,7 +48,10 @@ final class Standings {
         return standing;
     }
 
-    /** Good scores are forgotten at once: they would be worth coming back for with another intent. */
+    /**
+     * Handles a disconnect. A positive score is discarded, so that an attacker cannot build one up and exploit it
+     * later.
+     */
     void leave(Standing standing, Optional<IpAddress> ip, long nowNs) {
         ip.filter(Standings::counts)
                 .ifPresent(

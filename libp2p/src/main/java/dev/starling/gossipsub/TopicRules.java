@@ -3,39 +3,39 @@ package dev.starling.gossipsub;
 import java.util.Optional;
 
 /**
- * What holds in one topic; all peers in it need the same ids.
+ * The settings of one topic. All peers in the topic must use the same message id function.
  *
- * @param ids what names a message
- * @param judged whether messages wait for a {@link Verdict}
- * @param messageBytesMax of a message's content; empty for the limit of the configuration
- * @param scoring what counts for and against those who are in it
+ * @param ids the message id function
+ * @param judged whether messages wait for a validator's {@link Verdict}
+ * @param messageBytesMax the maximum payload size, or empty to use the limit in the configuration
+ * @param scoring the topic's scoring parameters
  */
 public record TopicRules(MessageIds ids, boolean judged, Optional<Integer> messageBytesMax, TopicScoring scoring) {
-    /** As others have it. */
+    /** The settings that are compatible with the defaults of other implementations. */
     public static final TopicRules DEFAULT =
             new TopicRules(MessageIds.DEFAULT, /* judged= */ false, Optional.empty(), TopicScoring.DEFAULT);
 
-    /** Whether messages are named as most of the network names them. */
+    /** Returns whether the topic uses the default message id function. */
     boolean hasDefaultIds() {
         return ids.equals(MessageIds.DEFAULT);
     }
 
-    /** The same with other ids. */
+    /** Returns a copy with the given message id function. */
     public TopicRules ids(MessageIds value) {
         return new TopicRules(value, judged, messageBytesMax, scoring);
     }
 
-    /** The same with or without a validator. */
+    /** Returns a copy with validation enabled or disabled. */
     public TopicRules judged(boolean value) {
         return new TopicRules(ids, value, messageBytesMax, scoring);
     }
 
-    /** The same for longer or shorter messages. */
+    /** Returns a copy with the given payload size limit. */
     public TopicRules messageBytesMax(int value) {
         return new TopicRules(ids, judged, Optional.of(value), scoring);
     }
 
-    /** The same with other scores. */
+    /** Returns a copy with the given scoring parameters. */
     public TopicRules scoring(TopicScoring value) {
         return new TopicRules(ids, judged, messageBytesMax, value);
     }

@@ -1,16 +1,16 @@
 package dev.starling.gossipsub;
 
 /**
- * What a peer does in a topic, and what it counts (gossipsub-v1.1.md, "Topic Parameters"): parts 1 to 4.
+ * The scoring parameters of one topic, P1 to P4 (gossipsub-v1.1.md, "Topic Parameters").
  *
- * @param weight of the topic as a whole
- * @param ofTime part 1: weight of each {@code quantumNs} in the mesh, up to {@code timeMax}
- * @param ofFirst part 2: weight of each message that came from this peer first
- * @param firstMax so many at most
- * @param firstFading what is left of them after each decay
- * @param mesh part 3, off by default, since it needs to know how much goes on in a topic
- * @param ofInvalid part 4: weight of the square of messages that should never have been passed on
- * @param invalidFading what is left of them after each decay
+ * @param weight the weight of the topic as a whole
+ * @param ofTime P1: the weight of each {@code quantumNs} spent in the mesh, for up to {@code timeMax} quanta
+ * @param ofFirst P2: the weight of each message that the peer delivered first
+ * @param firstMax the cap on the counter of first deliveries
+ * @param firstFading the decay factor of that counter
+ * @param mesh P3, which is off by default because it requires knowledge of the topic's message rate
+ * @param ofInvalid P4: the weight of the square of the number of invalid messages
+ * @param invalidFading the decay factor of the counter of invalid messages
  */
 public record TopicScoring(
         double weight,
@@ -25,34 +25,38 @@ public record TopicScoring(
         double invalidFading) {
     private static final long SECOND = 1_000_000_000L;
 
-    /** Good for any topic: whoever brings something is better than who does not, and who brings rubbish three times is not heard. */
+    /**
+     * Parameters that suit any topic. First deliveries raise a peer's score, and three invalid messages get it
+     * graylisted.
+     */
     public static final TopicScoring DEFAULT =
             new TopicScoring(1, 0.001, SECOND, 600, 0.5, 10, 0.95, Deliveries.NONE, -10, 0.99);
 
-    /** Checks the signs. */
+    /** Checks the signs of the weights. */
     public TopicScoring {
         if (weight < 0 || ofTime < 0 || quantumNs < 1 || ofFirst < 0 || ofInvalid > 0) {
-            throw new IllegalArgumentException("time and messages count for a peer, invalid ones against it");
+            throw new IllegalArgumentException(
+                    "invalid topic scoring parameters: weight, ofTime and ofFirst must not be negative, ofInvalid must not be positive, and quantumNs must be positive");
         }
     }
 
-    /** The same with a least number of messages from those in the mesh. */
+    /** Returns a copy that requires a minimum delivery rate from mesh peers. */
     public TopicScoring mesh(Deliveries value) {
         return new TopicScoring(
                 weight, ofTime, quantumNs, timeMax, ofFirst, firstMax, firstFading, value, ofInvalid, invalidFading);
     }
 
     /**
-     * Part 3: who is in the mesh and passes on too little.
+     * The parameters of P3, the penalty for a mesh peer that delivers too few messages.
      *
-     * @param weight of the square of what is missing
-     * @param wanted so many messages, as they fade, are enough
-     * @param max what is counted at most
-     * @param fading what is left after each decay
-     * @param afterNs in the mesh this begins to count
-     * @param windowNs a copy that comes so soon after the first one counts as well
-     * @param ofPast part 3b: weight of what was missing when the peer left the mesh
-     * @param pastFading what is left of that after each decay
+     * @param weight the weight of the square of the deficit
+     * @param wanted the threshold that the decaying delivery counter must reach
+     * @param max the cap on the delivery counter
+     * @param fading the decay factor of the delivery counter
+     * @param afterNs the time in the mesh after which the penalty applies
+     * @param windowNs the period after a message's first delivery in which a duplicate also counts as a delivery
+     * @param ofPast P3b: the weight of the deficit that the peer had when it left the mesh
+     * @param pastFading the decay factor of P3b
      */
     public record Deliveries(
             double weight,
@@ -63,13 +67,14 @@ public record TopicScoring(
             long windowNs,
             double ofPast,
             double pastFading) {
-        /** Nothing is asked of anybody. */
+        /** Disables the penalty. */
         public static final Deliveries NONE = new Deliveries(0, 0, 1, 0.5, SECOND, 0, 0, 0.5);
 
-        /** Checks the signs. */
+        /** Checks the signs of the weights and the range of the threshold. */
         public Deliveries {
             if (weight > 0 || ofPast > 0 || wanted < 0 || max < wanted) {
-                throw new IllegalArgumentException("what is missing counts against a peer");
+                throw new IllegalArgumentException(
+                        "invalid mesh delivery parameters: they must satisfy weight <= 0, ofPast <= 0 and 0 <= wanted <= max");
             }
         }
     }

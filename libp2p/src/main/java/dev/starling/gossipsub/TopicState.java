@@ -3,18 +3,18 @@ package dev.starling.gossipsub;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** One topic that anybody around here has joined, or that was published to. */
+/** The state of a topic that this host or a neighbour has joined, or that this host has published to. */
 final class TopicState {
     final String name;
     TopicRules rules = TopicRules.DEFAULT;
-    /** Whether we are in it. */
+    /** Whether this host has joined the topic. */
     boolean joined;
 
-    /** Neighbours who are. */
+    /** The neighbours that have subscribed to the topic. */
     final Set<Neighbour> subscribers = new LinkedHashSet<>(4);
-    /** Those of them with whom messages are exchanged as they come; only while joined. */
+    /** The subscribers with which we exchange full messages. The set is empty unless the topic is joined. */
     final Set<Neighbour> mesh = new LinkedHashSet<>(4);
-    /** Those to whom we publish without having joined. */
+    /** The peers to which we publish while the topic is not joined. */
     final Set<Neighbour> fanout = new LinkedHashSet<>(0);
 
     long fanoutUntilNs;

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one peer is to be told next beside messages. Gathered while an input is handled, and then written in as few frames as their
- * length permits.
+ * The subscriptions and control messages that are waiting to be sent to one peer. They are collected while an input is
+ * handled, and then encoded in as few frames as the size limit permits.
  */
 final class Unsaid {
     private static final int RPC_SUBSCRIPTION = 1;
@@ -19,10 +19,10 @@ final class Unsaid {
     private static final int IDONTWANT = 5;
     private static final int EXTENSIONS = 6;
 
-    /** An entry of the RPC itself, or of its control part. */
+    /** A field of the RPC itself or of its ControlMessage. */
     private record Entry(int rpcField, int field, byte[] content) {}
 
-    /** What keeps the two sides in agreement: never left out for a peer that is slow. */
+    /** The entries that keep both peers' states consistent. They are never dropped, even for a slow peer. */
     private final List<Entry> firm = new ArrayList<>(0);
 
     private final List<Entry> gossip = new ArrayList<>(0);
@@ -42,7 +42,11 @@ final class Unsaid {
         firm.add(control(GRAFT, new ProtoWriter().text(1, topic)));
     }
 
-    /** @param backOffSeconds 0 for a peer that knows none */
+    /**
+     * Queues a PRUNE.
+     *
+     * @param backOffSeconds the backoff, or 0 for a peer whose protocol version does not support backoffs
+     */
     void prune(String topic, List<Rpc.Exchanged> peers, long backOffSeconds) {
         ProtoWriter out = new ProtoWriter().text(1, topic);
         for (Rpc.Exchanged peer : peers) {
@@ -80,12 +84,15 @@ final class Unsaid {
         return out;
     }
 
-    /** A frame of its own: it is of use only if it is there before the message. */
+    /**
+     * Returns an IDONTWANT as a separate frame, because it is useful only if it arrives before the peer sends the
+     * message.
+     */
     static Bytes unwanted(Bytes id) {
         return frame(List.of(control(IDONTWANT, ids(List.of(id)))));
     }
 
-    /** The extension for tests says nothing but that it is there. */
+    /** Returns the frame of the test extension, whose message is empty. */
     static Bytes testMessage() {
         return Frames.framed(
                 new ProtoWriter().bytes(RpcReader.TEST_EXTENSION, Bytes.EMPTY).toBytes());
@@ -116,12 +123,15 @@ final class Unsaid {
         }
     }
 
-    /** What must arrive, in frames of about this length; one entry that is longer stands alone. */
+    /**
+     * Removes the entries that must not be dropped, and returns them in frames of about {@code bytesMax} bytes. A
+     * larger entry gets its own frame.
+     */
     List<Bytes> takeFirm(int bytesMax) {
         return take(firm, bytesMax);
     }
 
-    /** The rest, likewise. */
+    /** Removes the gossip entries, and returns them in frames like {@link #takeFirm}. */
     List<Bytes> takeGossip(int bytesMax) {
         return take(gossip, bytesMax);
     }

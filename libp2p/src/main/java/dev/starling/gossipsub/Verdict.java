@@ -1,11 +1,11 @@
 package dev.starling.gossipsub;
 
-/** What a validator says of a message. */
+/** The result of validating a message. */
 public enum Verdict {
-    /** It is good: delivered, and passed on. */
+    /** The message is valid. It is delivered and forwarded. */
     ACCEPT,
-    /** Nobody should have passed it on: counts against whoever did. */
+    /** The message is invalid. The peers that forwarded it are penalized. */
     REJECT,
-    /** Neither delivered nor passed on, and nobody's fault. */
+    /** The message is neither delivered nor forwarded, and no peer is penalized. */
     IGNORE
 }

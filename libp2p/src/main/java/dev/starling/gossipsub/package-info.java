@@ -1,17 +1,17 @@
 /**
- * gossipsub 1.0 to 1.3 and floodsub (libp2p specs, pubsub): messages of a topic reach everybody who has subscribed to it, by a mesh of
- * a few neighbours each and by gossip between those who are not in each other's mesh.
+ * GossipSub 1.0 to 1.3 and FloodSub (libp2p specs, pubsub). The messages of a topic reach all its subscribers through a
+ * mesh in which each peer has a few neighbours, and through gossip between peers that are not in each other's mesh.
  *
  * <pre>
- *   publish ─► all neighbours in the topic          the first step is broad, so that no neighbour can keep it back
- *   message ─► seen? ─► signed? ─► judged ─► delivered, and on to the mesh
- *                                                    GRAFT                     PRUNE, with a back-off
- *   subscribed neighbour ─────────────────────────► in the mesh ─────────────────────────► gossiped with
+ *   publish ─► all neighbours in the topic          flood publishing, so that no single neighbour can suppress it
+ *   message ─► duplicate? ─► signature ─► validator ─► delivered, and forwarded to the mesh
+ *                                                    GRAFT                     PRUNE, with a backoff
+ *   subscribed neighbour ─────────────────────────► in the mesh ─────────────────────────► gossip only
  *                                                                     IHAVE ids ─► IWANT ids ─► messages
  * </pre>
  *
- * {@link dev.starling.gossipsub.GossipMachine} decides all of it; streams, connections and threads are its driver's. Left out: partial
- * messages, which are a draft.
+ * <p>{@link dev.starling.gossipsub.GossipMachine} contains all protocol logic. Its driver provides streams, connections
+ * and threads. The partial messages extension is still a draft and is not implemented.
  */
 @NullMarked
 package dev.starling.gossipsub;

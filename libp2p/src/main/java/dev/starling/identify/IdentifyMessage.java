@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a peer says of itself (libp2p specs, identify): {@code {1: key, 2: listen addresses…, 3: protocols…, 4: observed
- * address, 5: protocol version, 6: agent, 8: signed peer record}}. In a push, what is absent has not changed.
+ * A peer's description of itself (libp2p specs, identify): {@code {1: key, 2: listen addresses…, 3: protocols…, 4:
+ * observed address, 5: protocol version, 6: agent, 8: signed peer record}}. In a push, an absent field means that its
+ * value has not changed.
  *
- * @param key the peer's public key
- * @param listenAddresses where it listens, without its id
- * @param protocols what it answers to
- * @param observedAddress how it sees the one it talks to
- * @param protocolVersion customarily {@code ipfs/0.1.0}
- * @param agentVersion the program and its version
- * @param record its addresses, signed; not checked yet
+ * @param key the sender's public key
+ * @param listenAddresses the sender's listen addresses, without its peer id
+ * @param protocols the protocols that the sender supports
+ * @param observedAddress the recipient's address as the sender observes it
+ * @param protocolVersion by convention {@code ipfs/0.1.0}
+ * @param agentVersion the name and version of the sender's implementation
+ * @param record the sender's signed peer record, which has not been verified yet
  */
 public record IdentifyMessage(
         Optional<PublicKey> key,
@@ -31,28 +32,28 @@ public record IdentifyMessage(
         Optional<String> protocolVersion,
         Optional<String> agentVersion,
         Optional<SignedEnvelope> record) {
-    /** Opened to be told who the other side is. */
+    /** The protocol id for requesting the remote peer's information. */
     public static final String PROTOCOL = "/ipfs/id/1.0.0";
 
-    /** Opened to tell the other side what has changed. */
+    /** The protocol id for pushing changes to the remote peer. */
     public static final String PUSH_PROTOCOL = "/ipfs/id/push/1.0.0";
 
-    /** The longest single message that go accepts, in bytes. */
+    /** The maximum size of one message part that go-libp2p accepts, in bytes. */
     public static final int MESSAGE_BYTES_MAX = 8192;
 
-    /** How many messages make one at most. */
+    /** The maximum number of parts in one message. */
     public static final int PARTS_MAX = 10;
 
-    /** How many addresses of a peer are kept. */
+    /** The maximum number of addresses stored for a peer. */
     public static final int ADDRESSES_MAX = 64;
 
-    /** How many protocols of a peer are kept, as in go. */
+    /** The maximum number of protocols stored for a peer, as in go-libp2p. */
     public static final int PROTOCOLS_MAX = 1024;
 
-    /** The longest protocol id, agent or version kept, in bytes. */
+    /** The maximum size of a stored protocol id, agent version or protocol version, in bytes. */
     public static final int TEXT_BYTES_MAX = 256;
 
-    /** Says nothing. */
+    /** The message without any fields. */
     public static final IdentifyMessage EMPTY = new IdentifyMessage(
             Optional.empty(),
             List.of(),
@@ -68,13 +69,14 @@ public record IdentifyMessage(
     }
 
     /**
-     * From encoded messages, one after another: peers split what is long, and later parts add to earlier ones.
+     * Decodes and merges the parts of a message. Peers split long messages, and later parts add to earlier ones.
      *
-     * @throws IllegalArgumentException when malformed, or beyond a limit that no honest peer reaches
+     * @throws IllegalArgumentException if a part is malformed, or exceeds a limit that no honest peer reaches
      */
     public static IdentifyMessage of(List<Bytes> parts) {
         if (parts.size() > PARTS_MAX) {
-            throw new IllegalArgumentException("identify came in " + parts.size() + " messages; at most " + PARTS_MAX);
+            throw new IllegalArgumentException(
+                    "the identify message has " + parts.size() + " parts; the limit is " + PARTS_MAX);
         }
         Collector collector = new Collector();
         parts.forEach(part -> collector.read(ProtoReader.of(part)));
@@ -109,7 +111,10 @@ public record IdentifyMessage(
             }
         }
 
-        /** What we cannot read is left out, as go and rust do: the rest is none the worse for it. */
+        /**
+         * Decodes a field, or returns empty if it is invalid. As in go-libp2p and rust-libp2p, the rest of the message
+         * is still used.
+         */
         private static <T> Optional<T> readable(ProtoReader in, Function<Bytes, T> read) {
             Bytes binary = in.bytes(MESSAGE_BYTES_MAX);
             try {
@@ -119,7 +124,7 @@ public record IdentifyMessage(
             }
         }
 
-        /** An id that is too long is not shortened: that would make it another one. */
+        /** Adds a protocol id. An oversized id is skipped, because truncation would turn it into a different id. */
         private void protocol(Bytes id) {
             if (protocols.size() < PROTOCOLS_MAX && !id.isEmpty() && id.length() <= TEXT_BYTES_MAX) {
                 protocols.add(id.text());
@@ -137,10 +142,10 @@ public record IdentifyMessage(
     }
 
     /**
-     * The encoded message or messages: the signed record goes into a second one where the first would pass {@code
-     * partBytesMax}, as go does.
+     * Encodes the message in one or two parts. As in go-libp2p, the signed record goes into a second part if the first
+     * would otherwise exceed {@code partBytesMax}.
      *
-     * @param partBytesMax 4096 is what every implementation accepts
+     * @param partBytesMax the size limit of a part; every implementation accepts 4096
      */
     public List<Bytes> encoded(int partBytesMax) {
         ProtoWriter out = new ProtoWriter();
@@ -160,7 +165,7 @@ public record IdentifyMessage(
         return List.of(out.toBytes(), new ProtoWriter().bytes(8, sealed).toBytes());
     }
 
-    /** This message with what a push changes. */
+    /** Returns this message updated with the fields of a push. */
     public IdentifyMessage changedBy(IdentifyMessage push) {
         return new IdentifyMessage(
                 push.key.or(() -> key),

@@ -13,11 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens to what the other side is: messages with their length before them until the stream ends (identify/README.md),
- * within {@link #TIMEOUT_NS}. The result comes as {@link LayerOutput.Ready}, then {@link LayerOutput.End}.
+ * Receives the remote peer's identify message. It reads length-prefixed parts until the stream ends
+ * (identify/README.md), for at most {@link #TIMEOUT_NS}. It emits the result as {@link LayerOutput.Ready}, followed by
+ * {@link LayerOutput.End}.
  */
 public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<IdentifyMessage>> {
-    /** Five seconds, as go allows. */
+    /** The timeout of five seconds, as in go-libp2p. */
     public static final long TIMEOUT_NS = 5_000_000_000L;
 
     private final List<Bytes> parts = new ArrayList<>();
@@ -28,7 +29,7 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
     private long deadlineNs = Env.NEVER;
     private boolean over;
 
-    /** Of one stream. */
+    /** Creates the receiver for one stream. */
     public IdentifyReceiver() {}
 
     @Override
@@ -45,11 +46,12 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
             case LayerInput.Begin() -> deadlineNs = env.nowNs() + TIMEOUT_NS;
             case LayerInput.FromBelow(ByteBuffer data) -> take(data, env);
             case LayerInput.EndAbove() -> {}
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException("an identify stream does not carry application data: " + from);
             case LayerInput.EndBelow() -> end(env);
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "the other side did not say what it is within 5 s", env);
+                    fail("timeout", "the remote peer did not send its identify message within 5 s", env);
                 }
             }
         }
@@ -83,12 +85,15 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
         try {
             bytes = Varint.decode(length, 0, lengthBytes);
         } catch (IllegalArgumentException e) {
-            fail("bad-length", "a message's length is no varint: " + e.getMessage(), env);
+            fail("bad-length", "invalid length prefix in an identify message: " + e.getMessage(), env);
             return;
         }
         lengthBytes = 0;
         if (bytes > IdentifyMessage.MESSAGE_BYTES_MAX || parts.size() >= IdentifyMessage.PARTS_MAX) {
-            fail("too-large", "identify message " + (parts.size() + 1) + " of " + bytes + " bytes", env);
+            fail(
+                    "too-large",
+                    "the identify message is too large: part " + (parts.size() + 1) + " has " + bytes + " bytes",
+                    env);
         } else if (bytes > 0) {
             part = new ByteArrayOutputStream((int) bytes);
             missing = (int) bytes;
@@ -99,7 +104,7 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
 
     private void end(Env<? super LayerOutput<IdentifyMessage>> env) {
         if (part != null || lengthBytes > 0 || parts.isEmpty()) {
-            fail("ended-early", "the other side ended before its message was whole", env);
+            fail("ended-early", "the remote peer closed the stream before its identify message was complete", env);
             return;
         }
         IdentifyMessage message;

@@ -9,18 +9,21 @@ import dev.starling.encoding.Varint;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Says what we are, in one message or a few, and ends: the answering side of identify, the opening side of a push. */
+/**
+ * Sends the local identify message, in one or two parts, and closes the stream. It is the responder of identify and the
+ * initiator of identify push.
+ */
 public final class IdentifySender implements Machine<LayerInput, LayerOutput<IdentifyMessage>> {
     /** Every implementation accepts messages of this size. */
     private static final int PART_BYTES_MAX = 4096;
 
-    /** Whoever has not taken it and ended his half by then does not hold the stream any longer. */
+    /** The time within which the remote peer must read the message and close its half of the stream. */
     private static final long TIMEOUT_NS = 10_000_000_000L;
 
     private final IdentifyMessage message;
     private long deadlineNs = Env.NEVER;
 
-    /** Of one stream. */
+    /** Creates the sender for one stream. */
     public IdentifySender(IdentifyMessage message) {
         this.message = message;
     }
@@ -37,15 +40,17 @@ public final class IdentifySender implements Machine<LayerInput, LayerOutput<Ide
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
                 say(message.encoded(PART_BYTES_MAX), env);
             }
-            // The other side has nothing to say here; what it sends is not listened to.
+            // The remote peer should send nothing on this stream, so any data is discarded.
             case LayerInput.FromBelow(ByteBuffer data) -> data.position(data.limit());
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException("an identify stream does not carry application data: " + from);
             case LayerInput.EndBelow() -> deadlineNs = Env.NEVER;
             case LayerInput.EndAbove() -> {}
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
                     deadlineNs = Env.NEVER;
-                    env.out(new LayerOutput.Fail<>("identify-not-taken", "the other side did not end within 10 s"));
+                    env.out(new LayerOutput.Fail<>(
+                            "identify-not-taken", "the remote peer did not close the identify stream within 10 s"));
                 }
             }
         }

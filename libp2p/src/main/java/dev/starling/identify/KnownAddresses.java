@@ -5,11 +5,14 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.ProtoReader;
 import java.util.List;
 
-/** Reads addresses that others send: one that we cannot read is of a kind that we cannot dial either. */
+/**
+ * Decodes the addresses that other peers send. Unsupported addresses are skipped, because they could not be dialed
+ * anyway.
+ */
 final class KnownAddresses {
     private KnownAddresses() {}
 
-    /** Adds the address in the present field, unless the list is full or the address is not understood. */
+    /** Adds the address in the current field, unless the list is full or the address is unsupported. */
     static void add(ProtoReader in, List<Multiaddr> addresses, int countMax) {
         Bytes binary = in.bytes(IdentifyMessage.MESSAGE_BYTES_MAX);
         if (addresses.size() >= countMax || binary.isEmpty() || binary.length() > Multiaddr.BYTES_MAX) {
@@ -18,7 +21,7 @@ final class KnownAddresses {
         try {
             addresses.add(Multiaddr.of(binary));
         } catch (IllegalArgumentException unknown) {
-            // Protocols come and go; the other addresses are none the worse for it.
+            // The address may use a newer or obsolete protocol. The other addresses are still usable.
         }
     }
 }

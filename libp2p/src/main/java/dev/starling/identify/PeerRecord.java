@@ -11,18 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer's own word on where it can be reached (libp2p specs, RFC 0003): {@code {1: peer id, 2: sequence number, 3: {1:
- * address}…}} in a signed envelope. Domain and payload type are those in use, not those of the RFC's text.
+ * A peer's self-certified list of addresses (libp2p specs, RFC 0003): {@code {1: peer id, 2: sequence number, 3: {1:
+ * address}…}} in a signed envelope. The domain and payload type are those that implementations use, which differ from
+ * the text of the RFC.
  *
- * @param peerId whose addresses
- * @param sequence grows with each record of a peer; comparable within one peer only
- * @param addresses without the peer's id at their end
+ * @param peerId the peer that the addresses belong to
+ * @param sequence a number that increases with each record of a peer; it is not comparable between peers
+ * @param addresses the addresses, without a trailing peer id
  */
 public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses) {
-    /** What the signature is for. */
+    /** The domain separation string of the signature. */
     public static final String DOMAIN = "libp2p-peer-record";
 
-    /** How many addresses of a record are kept. */
+    /** The maximum number of addresses read from a record. */
     public static final int ADDRESSES_MAX = 64;
 
     private static final Bytes PAYLOAD_TYPE = Bytes.of((byte) 3, (byte) 1);
@@ -32,7 +33,7 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
         addresses = List.copyOf(addresses);
     }
 
-    /** The record in an envelope signed by the peer itself. */
+    /** Creates a record for {@code identity} and returns it in an envelope signed with that identity. */
     public static SignedEnvelope seal(Identity identity, long sequence, List<Multiaddr> addresses) {
         ProtoWriter out = new ProtoWriter().bytes(1, identity.peerId().bytes()).number(2, sequence);
         addresses.forEach(address -> out.message(3, new ProtoWriter().bytes(1, address.bytes())));
@@ -40,17 +41,18 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
     }
 
     /**
-     * Opens a record: checks the type, the signature, and that who signed is who the record is about. Addresses that this
-     * implementation does not understand are left out, as are those beyond {@link #ADDRESSES_MAX}.
+     * Opens a record. It checks the payload type, the signature, and that the signer is the peer that the record
+     * describes. Unsupported addresses and those beyond {@link #ADDRESSES_MAX} are skipped.
      *
-     * @throws IllegalArgumentException when any of that does not hold
+     * @throws IllegalArgumentException if any check fails
      */
     public static PeerRecord open(SignedEnvelope envelope) {
         if (!envelope.payloadType().equals(PAYLOAD_TYPE)) {
-            throw new IllegalArgumentException("the envelope holds no peer record but " + envelope.payloadType());
+            throw new IllegalArgumentException(
+                    "the envelope does not contain a peer record; its payload type is " + envelope.payloadType());
         }
         if (!envelope.verify(DOMAIN)) {
-            throw new IllegalArgumentException("the peer record's signature does not hold");
+            throw new IllegalArgumentException("the peer record's signature is invalid");
         }
         Bytes id = Bytes.EMPTY;
         long sequence = 0;
@@ -66,7 +68,7 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
         }
         PeerId signer = envelope.key().peerId();
         if (!signer.bytes().equals(id)) {
-            throw new IllegalArgumentException("a peer record about " + id + " is signed by " + signer);
+            throw new IllegalArgumentException("the peer record of " + id + " is signed by another peer, " + signer);
         }
         return new PeerRecord(signer, sequence, addresses);
     }

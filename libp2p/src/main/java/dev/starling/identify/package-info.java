@@ -1,14 +1,14 @@
 /**
- * Who a peer is, what it speaks and where it can be reached (libp2p specs: identify, RFC 0002 signed envelopes, RFC 0003
- * routing records).
+ * The identify protocol, by which a peer reports its public key, protocols and addresses (libp2p specs: identify, RFC
+ * 0002 signed envelopes, RFC 0003 routing records).
  *
  * <pre>
- *   asks    opens /ipfs/id/1.0.0, sends nothing        the other writes IdentifyMessage, closes
- *   tells   opens /ipfs/id/push/1.0.0                  writes IdentifyMessage, closes
+ *   identify        opens /ipfs/id/1.0.0, sends nothing     the remote peer writes an IdentifyMessage and closes
+ *   identify push   opens /ipfs/id/push/1.0.0               the opener writes an IdentifyMessage and closes
  * </pre>
  *
- * A message may come in up to ten parts, each with its length before it; they are merged. The key has to be the one that
- * the connection was secured with, and a record counts only if that key signed it.
+ * <p>A message may arrive in up to ten length-prefixed parts, which are merged. The public key must be the one that
+ * authenticated the connection, and a peer record is accepted only if that key has signed it.
  */
 @NullMarked
 package dev.starling.identify;

@@ -6,42 +6,48 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a quest is for. */
+/** The goal of a DHT query. It defines the request, evaluates the responses and produces the result. */
 interface Aim {
-    /** What the peers on the way to the key are asked. */
+    /** Returns the request that is sent to each peer during the lookup. */
     KadMessage question();
 
     /**
-     * A peer has answered.
+     * Handles a peer's response.
      *
-     * @param tell takes what is worth telling at once
-     * @return whether enough is known
+     * @param tell receives the results that can be reported immediately
+     * @return true if the query has enough results and can stop
      */
     boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell);
 
     /** The search has ended: reports the results that were held back. Called once, before {@link #outcome}. */
     default void flush(Consumer<KadNews> tell) {}
 
-    /** Whether more may be learned from each further peer around the key; otherwise it is enough to know who they are. */
+    /**
+     * Returns whether each further peer around the key should receive the request. If not, knowing those peers is
+     * sufficient.
+     */
     default boolean listens() {
         return true;
     }
 
-    /** What the closest are to keep in the end; empty for nothing. */
+    /**
+     * Returns the request that stores a record on one of the closest peers after the lookup, or empty to send nothing.
+     */
     default Optional<KadMessage> leaves(KadPeer with) {
         return Optional.empty();
     }
 
-    /** Whether the outcome does not depend on who keeps something. */
+    /** Returns whether the result is independent of the store phase, so that it can be reported before that phase. */
     default boolean isKnownBefore() {
         return false;
     }
 
     /**
-     * The last news.
+     * Returns the final event of the query.
      *
-     * @param closest who is closest
-     * @param taken who keeps what was left
+     * @param closest the peers closest to the key
+     * @param taken the peers that accepted the record
+     * @param asked the number of peers queried
      */
     KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked);
 }

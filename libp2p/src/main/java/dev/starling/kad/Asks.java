@@ -10,20 +10,24 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The questions that wait for an answer, and who waits. */
+/** Tracks the DHT requests that are in flight, together with their callbacks. */
 final class Asks {
-    /** Who has asked. */
+    /** The callbacks for the outcome of a request. */
     interface Asker {
-        /** @param answer empty for a question without one */
+        /**
+         * Handles a successful request.
+         *
+         * @param answer the response, or empty for a request type that has no response
+         */
         void answered(KadPeer peer, Optional<KadMessage> answer);
 
-        /** It takes its time; the answer may still come. */
+        /** Reports that the peer is slow. Its response may still arrive. */
         void slow(KadPeer peer);
 
         void failed(KadPeer peer);
     }
 
-    /** One question. */
+    /** A request in flight. */
     record Ask(KadPeer peer, KadMessage.Type type, Asker asker) {}
 
     private record Late(long atNs, long number) {}
@@ -44,13 +48,13 @@ final class Asks {
         env.out(new KadOutput.Ask(number, peer, question));
     }
 
-    /** Takes a question that is settled; null where nobody waits for it any more. */
+    /** Removes and returns a request that has completed, or returns null if it is no longer tracked. */
     @Nullable
     Ask take(long number) {
         return waiting.remove(number);
     }
 
-    /** Tells those who have waited for long enough. */
+    /** Notifies the callbacks of the requests that have become slow. */
     void tick(long nowNs) {
         for (Late first = late.peek(); first != null && first.atNs <= nowNs; first = late.peek()) {
             late.remove();

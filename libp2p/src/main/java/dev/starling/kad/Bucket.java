@@ -9,28 +9,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known peers at one distance, in the order in which they came, and those who wait for a place. What is looked at for each question
- * lies side by side: a table has hundreds of peers, and to go to each in memory takes longer than all else.
+ * A k-bucket: the known peers at one distance in insertion order, and a replacement cache. The fields that every
+ * request reads are stored in parallel arrays, because following pointers to hundreds of peer objects would dominate
+ * the cost.
  */
 final class Bucket {
-    /** Somebody who waits. */
+    /** An entry of the replacement cache. */
     private record Spare(KadPeer peer, @Nullable IpAddress network, long heardNs) {}
 
     private static final int FIRST = 4;
 
     private int size;
     private @Nullable KadPeer[] peers = new KadPeer[FIRST];
-    /** The 64 highest bits of their keys. */
+    /** The 64 most significant bits of each peer's key. */
     private long[] places = new long[FIRST];
-    /** Hashes of their ids. */
+    /** The hash code of each peer's id. */
     private int[] ids = new int[FIRST];
 
     private int[] failures = new int[FIRST];
     private long[] heardNs = new long[FIRST];
-    /** Those that are counted; null while there is none. */
+    /** Each peer's network prefix, if it counts towards the diversity limits. The array is null until one does. */
     private @Nullable IpAddress @Nullable [] networks;
 
-    /** The latest last. */
+    /** The replacement cache, with the most recent entry last. */
     private final List<Spare> spares = new ArrayList<>(0);
 
     long lookedAtNs;
@@ -64,7 +65,7 @@ final class Bucket {
         return networks == null ? null : networks[at];
     }
 
-    /** Where a peer is; −1 where it is not. */
+    /** Returns the index of a peer, or −1 if it is not in the bucket. */
     int find(PeerId id) {
         int hash = id.hashCode();
         for (int i = 0; i < size; i++) {
@@ -75,7 +76,7 @@ final class Bucket {
         return -1;
     }
 
-    /** The first who has not answered when last asked; −1 where all have. */
+    /** Returns the index of the first peer whose last request failed, or −1 if there is no such peer. */
     int doubtful() {
         for (int i = 0; i < size; i++) {
             if (failures[i] > 0) {
@@ -85,7 +86,7 @@ final class Bucket {
         return -1;
     }
 
-    /** How many are in a network. */
+    /** Returns the number of peers in the given network. */
     int in(IpAddress network) {
         int count = 0;
         for (int i = 0; i < size; i++) {
@@ -132,23 +133,23 @@ final class Bucket {
         peers[size] = null;
     }
 
-    /** Somebody known has answered. */
+    /** Records a response from the peer at the given index. */
     void heard(int at, long nowNs) {
         heardNs[at] = nowNs;
         failures[at] = 0;
     }
 
-    /** Somebody known is at these addresses now. */
+    /** Updates the addresses of the peer at the given index. */
     void moved(int at, KadPeer peer) {
         peers[at] = peer;
     }
 
-    /** How often in a row somebody has not answered now. */
+    /** Records a failed request, and returns the peer's number of consecutive failures. */
     int failed(int at) {
         return ++failures[at];
     }
 
-    // ---- those who wait
+    // ---- replacement cache
 
     void waits(KadPeer peer, @Nullable IpAddress network, long nowNs, int max) {
         waitsNoMore(peer);
@@ -167,14 +168,17 @@ final class Bucket {
         }
     }
 
-    /** Takes a place in a table. */
+    /** Inserts a replacement into the routing table. */
     @FunctionalInterface
     interface Taker {
-        /** Whether it has one now. */
+        /** Returns whether the peer was inserted. */
         boolean take(KadPeer peer, @Nullable IpAddress network, long heardNs);
     }
 
-    /** Whether one of those who wait has taken a place, the latest first; who may not waits no more. */
+    /**
+     * Offers the replacements to {@code taker}, most recent first, and returns whether it accepted one. Rejected
+     * replacements are discarded.
+     */
     boolean fill(Taker taker) {
         while (!spares.isEmpty()) {
             Spare next = spares.removeLast();

@@ -1,78 +1,87 @@
 package dev.starling.kad;
 
 /**
- * The numbers of a member of a Kademlia network. Times in nanoseconds.
+ * The configuration of a DHT node. Times are in nanoseconds.
  *
- * @param closest k: how many peers a bucket holds, an answer names and a value is left with; 20 everywhere
- * @param table whom the routing table takes
- * @param search how peers are looked for
- * @param store what is kept for others
- * @param refreshNs how often the neighbourhood is looked at, and parts of the table that nobody has been heard of in; 10 min (kad-dht,
+ * @param closest the replication parameter k: the size of a bucket, the number of peers in a response, and the number
+ *     of peers that store a record. All implementations use 20
+ * @param table the admission rules of the routing table
+ * @param search the lookup parameters
+ * @param store the limits for records that are stored for other peers
+ * @param refreshNs the interval at which the node's neighbourhood and its stale buckets are refreshed; 10 min (kad-dht,
  *     "Bootstrap process")
- * @param republishNs how often own values and providers are left anew; 22 h (kad-dht, "Content provider advertisement")
+ * @param republishNs the interval at which the node's own values and provider records are republished; 22 h (kad-dht,
+ *     "Content provider advertisement")
  */
 public record KadConfig(int closest, Table table, Search search, Store store, long refreshNs, long republishNs) {
     private static final long SECOND = 1_000_000_000L;
     private static final long HOUR = 3600 * SECOND;
 
-    /** For the public network. */
+    /** The configuration for the public network. */
     public static final KadConfig DEFAULT =
             new KadConfig(20, Table.DEFAULT, Search.DEFAULT, Store.DEFAULT, 600 * SECOND, 22 * HOUR);
 
     public KadConfig {
         if (closest < 1 || closest > 64 || refreshNs < 1 || republishNs < 1) {
-            throw new IllegalArgumentException("a bucket holds 1 to 64 peers, and is looked at after a while");
+            throw new IllegalArgumentException(
+                    "invalid DHT configuration: the bucket size must be 1 to 64, and the refresh and republish intervals must be positive");
         }
     }
 
     /**
-     * Whom the routing table takes.
+     * The admission rules of the routing table.
      *
-     * @param spares how many wait for a place in a full bucket
-     * @param networkInBucket peers of one /24 (IPv6: /64) in a bucket; 2 as in discv5
-     * @param networkInAll the same in the whole table; 10 as in discv5
-     * @param failures a peer leaves after so many questions in a row without an answer, at the first where another waits
+     * @param spares the size of each bucket's replacement cache
+     * @param networkInBucket the maximum number of peers from one /24 (IPv6: /64) in a bucket; 2 as in discv5
+     * @param networkInAll the same limit for the whole table; 10 as in discv5
+     * @param failures the number of consecutive failed requests after which a peer is evicted. One failure suffices if
+     *     a replacement is available
      */
     public record Table(int spares, int networkInBucket, int networkInAll, int failures) {
         static final Table DEFAULT = new Table(8, 2, 10, 3);
 
         public Table {
             if (spares < 0 || networkInBucket < 1 || networkInAll < networkInBucket || failures < 1) {
-                throw new IllegalArgumentException("a table takes one peer of a network at least");
+                throw new IllegalArgumentException(
+                        "invalid routing table parameters: they must satisfy spares >= 0, 1 <= networkInBucket <= networkInAll and failures >= 1");
             }
         }
     }
 
     /**
-     * How peers are looked for.
+     * The lookup parameters.
      *
-     * @param atOnce alpha: how many are asked at once; 10 (kad-dht, "alpha")
-     * @param paths into how many searches that share no peer a lookup is divided (S/Kademlia)
-     * @param patienceNs whoever takes longer is waited for, but no longer holds up others
-     * @param timeoutNs when a search ends with what it has
-     * @param asksMax how many peers one search asks at most
-     * @param regionMax how many peers are looked for where more live around a key than can be; 0 for never
+     * @param atOnce the concurrency parameter alpha; 10 (kad-dht, "alpha")
+     * @param paths the number of disjoint paths of a lookup (S/Kademlia)
+     * @param patienceNs the time after which a request counts as slow. Its response is still accepted, but it no longer
+     *     occupies a concurrency slot
+     * @param timeoutNs the time after which a lookup ends with the results that it has
+     * @param asksMax the maximum number of peers queried in one lookup
+     * @param regionMax the maximum number of additional peers contacted when implausibly many are close to a key; 0
+     *     disables this Sybil defence
      */
     public record Search(int atOnce, int paths, long patienceNs, long timeoutNs, int asksMax, int regionMax) {
         static final Search DEFAULT = new Search(10, 3, 3 * SECOND / 2, 60 * SECOND, 256, 100);
 
         public Search {
             if (atOnce < paths || paths < 1 || patienceNs < 1 || timeoutNs < 1 || asksMax < 1 || regionMax < 0) {
-                throw new IllegalArgumentException("each path of a search asks one peer at a time at least");
+                throw new IllegalArgumentException(
+                        "invalid lookup parameters: they must satisfy 1 <= paths <= atOnce, asksMax >= 1 and regionMax >= 0, and both times must be positive");
             }
         }
     }
 
     /**
-     * What is kept for others.
+     * The limits for records that are stored for other peers.
      *
-     * @param lifeNs how long; 48 h (kad-dht)
-     * @param addressesNs how long a provider's addresses are told, too; 24 h, until it has said so anew (IPFS, "Provider Addresses TTL")
-     * @param valueBytesMax values and their keys together
-     * @param valuesOfSender how many values one peer may leave
-     * @param providersMax entries in all: a peer and a key each
-     * @param providersOfSender of one peer
-     * @param providersOfKey of one key
+     * @param lifeNs the TTL of a record; 48 h (kad-dht)
+     * @param addressesNs the time after a provider's last announcement for which responses include its addresses; 24 h
+     *     (IPFS, "Provider Addresses TTL")
+     * @param valueBytesMax the maximum total size of values and their keys
+     * @param valuesOfSender the maximum number of values from one peer
+     * @param providersMax the maximum total number of provider records, each of which pairs a peer with a key
+     * @param providersOfSender the maximum number of provider records from one peer
+     * @param providersOfKey the maximum number of provider records for one key
      */
     public record Store(
             long lifeNs,
@@ -92,27 +101,28 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
                     || providersMax < 0
                     || providersOfSender < 0
                     || providersOfKey < 1) {
-                throw new IllegalArgumentException("what is kept is kept for a while");
+                throw new IllegalArgumentException(
+                        "invalid DHT storage limits: the TTLs and providersOfKey must be positive, and the other limits must not be negative");
             }
         }
     }
 
-    /** The same with another way to look for peers. */
+    /** Returns a copy with the given lookup parameters. */
     public KadConfig search(Search value) {
         return new KadConfig(closest, table, value, store, refreshNs, republishNs);
     }
 
-    /** The same with another table. */
+    /** Returns a copy with the given routing table rules. */
     public KadConfig table(Table value) {
         return new KadConfig(closest, value, search, store, refreshNs, republishNs);
     }
 
-    /** The same with other limits of what is kept. */
+    /** Returns a copy with the given storage limits. */
     public KadConfig store(Store value) {
         return new KadConfig(closest, table, search, value, refreshNs, republishNs);
     }
 
-    /** The same with other intervals. */
+    /** Returns a copy with the given refresh and republish intervals, in nanoseconds. */
     public KadConfig every(long refresh, long republish) {
         return new KadConfig(closest, table, search, store, refresh, republish);
     }

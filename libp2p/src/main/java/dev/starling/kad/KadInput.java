@@ -8,50 +8,58 @@ import dev.starling.kad.wire.KadPeer;
 import java.util.List;
 import java.util.Optional;
 
-/** What happens to a member of a Kademlia network. */
+/** An input of a {@link KadMachine}. */
 public sealed interface KadInput {
-    /** Where others reach this member. */
+    /** Sets the addresses at which other peers can reach this node. */
     record Reached(List<Multiaddr> addresses) implements KadInput {}
 
-    /** Members that an earlier life has known, or that somebody trusted names: they are asked, and kept if they answer. */
+    /**
+     * Supplies nodes from an earlier process run or from a trusted source. Each is queried, and added to the routing
+     * table if it responds.
+     */
     record Known(List<KadPeer> peers) implements KadInput {}
 
-    /** What others had left with an earlier life, oldest first. It holds for as long as it would have. */
+    /**
+     * Restores the records that were persisted in an earlier process run, oldest first. They retain their original
+     * expiry times.
+     */
     record Kept(List<Left> left) implements KadInput {}
 
-    /** A connected peer says that it serves. */
+    /** A connected peer has announced that it is a DHT server. */
     record Serves(KadPeer peer, Optional<IpAddress> seenAt) implements KadInput {}
 
-    /** A peer says that it serves no longer. */
+    /** A peer has announced that it is no longer a DHT server. */
     record ServesNoMore(KadPeer peer) implements KadInput {}
 
     /**
-     * Somebody asks; the answer comes at once, as {@link KadOutput.Answer} or {@link KadOutput.NoAnswer} with the same token.
+     * An inbound request. The machine responds immediately with {@link KadOutput.Answer} or {@link KadOutput.NoAnswer}
+     * and the same token.
      *
-     * @param named the peer that the question's key names, where the host knows more of it than the network does, as of who is connected
+     * @param named the peer that the request's key identifies, if the host knows it from outside the DHT, for example
+     *     because it is connected
      */
     record Asked(long token, PeerId from, Optional<IpAddress> seenAt, KadMessage question, Optional<KadPeer> named)
             implements KadInput {}
 
     /**
-     * What came of {@link KadOutput.Ask}.
+     * A {@link KadOutput.Ask} has succeeded.
      *
-     * @param answer empty for a question without one that has been taken
+     * @param answer the response, or empty if the peer accepted a request type that has no response
      */
     record Answered(long ask, Optional<IpAddress> seenAt, Optional<KadMessage> answer) implements KadInput {}
 
-    /** The peer was not reached, or did not answer in time or as it should. */
+    /** A request has failed, because the peer was unreachable, timed out or sent an invalid response. */
     record Unanswered(long ask) implements KadInput {}
 
-    /** Somebody here wants something. */
+    /** Starts a query for the application. */
     record Begin(long quest, KadWish wish) implements KadInput {}
 
-    /** Nobody waits for it any more. */
+    /** Cancels a query. */
     record GiveUp(long quest) implements KadInput {}
 
-    /** What this member has said to have is no longer left anew. */
+    /** Stops republishing a value or provider record of this node. */
     record Withdraw(KadWish wish) implements KadInput {}
 
-    /** The deadline has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements KadInput {}
 }

@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a Kademlia network: knows others, answers them, and looks for what is wanted here. Whether others are told that it serves
- * is its world's affair; it answers whoever asks.
+ * One Kademlia DHT node. It maintains a routing table, responds to requests and runs the application's queries. It
+ * responds to every request that it is given; the driver decides whether to advertise server mode.
  */
 public final class KadMachine implements Machine<KadInput, KadOutput> {
     private enum Due {
@@ -38,19 +38,22 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         MEET_AGAIN
     }
 
-    /** Deeper parts of the table are few peers, which the search for ourselves finds. */
+    /** The maximum number of buckets per refresh. Deeper buckets hold few peers, which the self-lookup finds. */
     private static final int REFRESHED_BUCKETS_MAX = 15;
 
-    /** Each further one takes twice as many hashes to find a key in it. */
+    /**
+     * The number of buckets that are refreshed with a random key. Finding a key in each further bucket takes twice as
+     * many hashes.
+     */
     private static final int MEASURED_BUCKETS = 8;
 
     private static final long SECOND = 1_000_000_000L;
-    /** After the first have answered, more may do so in a moment. */
+    /** The delay between the first responses and the bootstrap lookup, which gives more peers time to respond. */
     private static final long JOIN_NS = SECOND / 5;
-    /** Those who were lost are asked again after that, and ever less often. */
+    /** The initial delay before lost peers are contacted again. It doubles with each attempt. */
     private static final long MEET_AGAIN_NS = 10 * SECOND;
 
-    /** What is left anew, and when. */
+    /** A record of this node, with the time at which it is due to be republished. */
     private record Published(KadWish wish, long atNs) {}
 
     private final PeerId self;
@@ -66,13 +69,18 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private final Around around = new Around();
     private final Map<Long, Quest> quests = new LinkedHashMap<>();
     private final Map<Bytes, Published> published = new LinkedHashMap<>();
-    /** What the member does for itself, one at a time. */
+    /** The queued maintenance queries, which run one at a time. */
     private final Deque<Runnable> chores = new ArrayDeque<>();
 
-    /** Who has left the table while it held hardly anybody: it may be us who were cut off. */
+    /**
+     * The peers that were evicted while the table was nearly empty. The cause may have been an outage of our own
+     * network.
+     */
     private final Set<KadPeer> lost = new LinkedHashSet<>();
 
-    /** When the table was looked after for the first time. Until it is due again only neighbours are looked for: many do not stay for long. */
+    /**
+     * The time of the first refresh. Until the next one, only the self-lookup runs, because many nodes are short-lived.
+     */
     private long joinedNs = Env.NEVER;
 
     private long meetAgainNs = MEET_AGAIN_NS;
@@ -82,10 +90,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private @Nullable Env<? super KadOutput> env;
 
     /**
-     * A member that knows nobody yet.
+     * Creates a node with an empty routing table.
      *
-     * @param mayBeDialed where others may send us, and we others
-     * @param counted whether a network is one of many, so that it gets no more than its share of the table
+     * @param mayBeDialed selects the addresses that this node may dial and pass on to other peers
+     * @param counted selects the IP addresses whose networks are subject to the diversity limits of the routing table
      */
     public KadMachine(
             PeerId self,
@@ -157,7 +165,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private Env<? super KadOutput> env() {
         Env<? super KadOutput> present = env;
         if (present == null) {
-            throw new IllegalStateException("only while an input is handled");
+            throw new IllegalStateException("the environment is available only inside handle()");
         }
         return present;
     }
@@ -173,7 +181,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    // ---- knowing others
+    // ---- routing table
 
     private KadPeer reachable(KadPeer peer) {
         for (Multiaddr address : peer.addresses()) {
@@ -185,7 +193,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return peer;
     }
 
-    /** Whoever says that it serves is asked: only those come into the table that answer. */
+    /** Probes a peer that advertises server mode. Only peers that respond enter the routing table. */
     private void serves(KadPeer peer, Optional<IpAddress> seenAt) {
         KadPeer usable = reachable(peer);
         if (usable.addresses().isEmpty() || peer.id().equals(self)) {
@@ -193,12 +201,12 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
         table.moved(usable);
         if (table.hasPlaceFor(usable, seenAt)) {
-            // A search may bring it in meanwhile, with what others have said of it.
+            // A lookup may insert the peer in the meantime with second-hand addresses, so they are updated afterwards.
             greet(List.of(usable), () -> table.moved(usable));
         }
     }
 
-    /** Where none of them answers, this machine's own network may not be up yet. */
+    /** Probes the given peers. If none responds, the local network may not be up yet, so they are retried later. */
     private void known(List<KadPeer> peers) {
         greet(peers, () -> {
             if (table.size() == 0) {
@@ -231,7 +239,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void unanswered(long number) {
         Asks.Ask ask = asks.take(number);
         if (ask != null) {
-            // To give no answer is how a value is refused, by somebody who has answered a moment ago.
+            // A missing response is how a peer rejects PUT_VALUE. That peer has just responded to the lookup, so it is
+            // not evicted.
             if (ask.type() != KadMessage.Type.PUT_VALUE
                     && table.failed(ask.peer())
                     && table.size() < config.closest()) {
@@ -260,7 +269,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    // ---- being asked
+    // ---- inbound requests
 
     private void asked(KadInput.Asked asked) {
         try {
@@ -280,7 +289,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return new KadPeer(self, addresses);
     }
 
-    // ---- wanting something
+    // ---- queries
 
     private void begin(long number, KadWish wish) {
         Consumer<KadNews> teller = news -> env().out(new KadOutput.Tell(number, news));
@@ -327,11 +336,11 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         };
     }
 
-    /** Others would not answer, and be taken for gone. */
+    /** Checks the key length. Other nodes would not respond to an invalid key, and would then be treated as offline. */
     private static Bytes checkKey(Bytes key, int bytesMax) {
         if (key.isEmpty() || key.length() > bytesMax) {
             throw new IllegalArgumentException(
-                    "such a key has 1 to " + bytesMax + " bytes, not " + key.length() + "; use a hash of it");
+                    "the key must have 1 to " + bytesMax + " bytes, not " + key.length() + "; use a hash of it");
         }
         return key;
     }
@@ -344,7 +353,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         };
     }
 
-    /** To be left anew after a while: those who keep it now may go, and others may come closer. */
+    /** Schedules a record for republishing, because the nodes that store it may leave and closer ones may join. */
     private void publish(KadWish wish) {
         publish(wish, env().nowNs() + config.republishNs());
     }
@@ -354,7 +363,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         due.setNoLaterThan(Due.REPUBLISH, atNs);
     }
 
-    // ---- upkeep
+    // ---- maintenance
 
     private void tick() {
         long nowNs = env().nowNs();
@@ -394,7 +403,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    /** For a key that nobody could know before; to find one among few peers takes long, and the key of one of them does as well. */
+    /**
+     * Refreshes a bucket by looking up an unpredictable key. Generating such a key for a deep bucket takes too long, so
+     * the id of one of its peers is used instead.
+     */
     private void lookInto(int bucket) {
         Optional<KadPeer> somebody =
                 bucket < MEASURED_BUCKETS ? Optional.empty() : table.somebody(bucket, env().random());
@@ -419,7 +431,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void republish(long nowNs) {
         for (Published one : new ArrayList<>(published.values())) {
             if (one.atNs <= nowNs) {
-                // It waits for its turn once, however many others become due meanwhile.
+                // The record is queued only once, however many other records become due in the meantime.
                 published.put(nameOf(one.wish), new Published(one.wish, Env.NEVER));
                 chores.add(() -> leaveAnew(one.wish));
             } else {
@@ -451,29 +463,29 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    // ---- for those who show or keep what is known
+    // ---- inspection and persistence
 
-    /** How many members are known. */
+    /** Returns the number of peers in the routing table. */
     public int members() {
         return table.size();
     }
 
-    /** The members that are known, for the next life. */
+    /** Returns the peers in the routing table, so that they can be persisted for the next process run. */
     public List<KadPeer> known() {
         return table.peers();
     }
 
-    /** How many values and providers others have left here. */
+    /** Returns the number of stored values and provider records. */
     public int kept() {
         return values.size() + providers.size();
     }
 
-    /** How many members the network has, as far as can be told; 0 before that is known. */
+    /** Returns the estimated number of nodes in the network, or 0 if there is no estimate yet. */
     public long networkSize() {
         return Math.round(size.peers().orElse(0));
     }
 
-    /** What quests see of their member. */
+    /** The view of this node that queries use. */
     private final class Around implements Member {
         @Override
         public KadConfig config() {

@@ -4,46 +4,50 @@ import dev.starling.core.Bytes;
 import dev.starling.kad.wire.KadPeer;
 import java.util.List;
 
-/** What becomes of a {@link KadWish}. {@link Done} or {@link Failed} comes last. */
+/**
+ * A query event, which reports the progress or the result of a {@link KadWish}. The last event is {@link Done} or
+ * {@link Failed}.
+ */
 public sealed interface KadNews {
     /**
-     * A peer has answered.
+     * A peer has responded.
      *
-     * @param depth how many peers have led to it
+     * @param depth the number of hops that led to the peer
      */
     record Heard(KadPeer peer, int depth) implements KadNews {}
 
-    /** Where the wanted peer may be reached; more may follow. */
+    /** Addresses of the requested peer were found. More may follow. */
     record Found(KadPeer peer) implements KadNews {}
 
-    /** One more who has what was looked for; without addresses where these were told too long ago. */
+    /** A provider was found. It has no addresses if they have expired. */
     record Provider(KadPeer peer) implements KadNews {}
 
-    /** The best value so far. */
+    /** The best value found so far. */
     record Value(Bytes value) implements KadNews {}
 
     /**
-     * It is done.
+     * The query has succeeded.
      *
-     * @param peers whom it was left with, or who are closest; nearest first
-     * @param asked how many were asked
+     * @param peers the peers that stored the record, or the closest peers, nearest first; for a search, the peers that
+     *     were found or that hold a value
+     * @param asked the number of peers queried
      */
     record Done(List<KadPeer> peers, int asked) implements KadNews {}
 
-    /** It came to nothing. */
+    /** The query has failed. */
     record Failed(Reason reason, String text) implements KadNews {}
 
-    /** Why something came to nothing. */
+    /** The reason why a query failed. */
     enum Reason {
-        /** This member knows no other. */
+        /** This node knows no other node. */
         ALONE,
-        /** Nobody who was asked knows it. */
+        /** None of the queried peers had a result. */
         NOT_FOUND,
-        /** Nobody took it. */
+        /** No peer accepted the record. */
         REFUSED,
-        /** The value may not stand under its key. */
+        /** The key is invalid, or the value is invalid for its key. */
         INVALID,
-        /** This member has left the network. */
+        /** This node has left the network. */
         LEFT
     }
 }

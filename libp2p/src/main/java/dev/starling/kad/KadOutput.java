@@ -3,23 +3,26 @@ package dev.starling.kad;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
 
-/** What a member of a Kademlia network wants done. */
+/** An output of a {@link KadMachine}. */
 public sealed interface KadOutput {
-    /** Ask a peer. What comes of it is told by {@link KadInput.Answered} or {@link KadInput.Unanswered} with the same number, once. */
+    /**
+     * Sends a request to a peer. The driver reports the outcome once, as {@link KadInput.Answered} or
+     * {@link KadInput.Unanswered} with the same number.
+     */
     record Ask(long number, KadPeer to, KadMessage question) implements KadOutput {}
 
-    /** The answer to {@link KadInput.Asked}. */
+    /** The response to a {@link KadInput.Asked}. */
     record Answer(long token, KadMessage answer) implements KadOutput {}
 
-    /** There is no answer: the question has been taken and has none, or was refused. */
+    /** An inbound request gets no response, because it was rejected or its type has no response. */
     record NoAnswer(long token, boolean refused) implements KadOutput {}
 
-    /** What became of something that was wanted here. */
+    /** Reports an event of one of the application's queries. */
     record Tell(long quest, KadNews news) implements KadOutput {}
 
-    /** Keep this beyond this life; {@link KadInput.Kept} brings it back in the next. */
+    /** Persists a record. The driver restores it with {@link KadInput.Kept} in the next process run. */
     record Keep(Left left) implements KadOutput {}
 
-    /** Something to be counted, lower case with dashes. */
+    /** Increments a counter, whose name is in lower case with dashes. */
     record Count(String name) implements KadOutput {}
 }

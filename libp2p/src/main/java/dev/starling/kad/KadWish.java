@@ -3,39 +3,43 @@ package dev.starling.kad;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 
-/** What somebody wants of a Kademlia network. */
+/** A DHT command: an operation that the application requests from a Kademlia network. */
 public sealed interface KadWish {
-    /** Where a peer can be reached. */
+    /** Finds the addresses of a peer. */
     record FindPeer(PeerId peer) implements KadWish {}
 
-    /** Others are to know that this member has what the multihash names. */
+    /** Announces this node as a provider of the content with the given multihash. */
     record Provide(Bytes multihash) implements KadWish {}
 
     /**
-     * Who has what the multihash names.
+     * Finds the providers of the content with the given multihash.
      *
-     * @param enough the most providers to return; the search ends early once two nodes have named each of that many
+     * @param enough the maximum number of providers to return; the search ends early once two nodes have named each of
+     *     that many
      */
     record FindProviders(Bytes multihash, int enough) implements KadWish {
-        /** No number is enough. */
+        /** The value of {@code enough} that means no limit. */
         static final int ALL = Integer.MAX_VALUE;
 
-        /** Hears everybody around the key, so that those who name false providers cannot end the search. */
+        /**
+         * Creates a search that queries all nodes around the key, so that nodes that name false providers cannot end it
+         * early.
+         */
         public FindProviders(Bytes multihash) {
             this(multihash, ALL);
         }
     }
 
-    /** A value that the network is to keep. */
+    /** Stores a value in the network. */
     record Put(Bytes key, Bytes value) implements KadWish {}
 
     /**
-     * The value of a key.
+     * Retrieves the value of a key.
      *
-     * @param enough so many peers that have the same one, and none a better one, end the search
+     * @param enough the quorum: the search ends once this many peers have returned the best value found so far
      */
     record Get(Bytes key, int enough) implements KadWish {}
 
-    /** The members closest to a key. */
+    /** Finds the nodes closest to a key. */
     record Closest(Bytes key) implements KadWish {}
 }

@@ -6,9 +6,9 @@ import dev.starling.kad.wire.KadMessage;
 import java.util.Optional;
 
 /**
- * Something that another member has left here, as it was said: for a store that outlives this one.
+ * A stored record: a request by which another node stored data here, in a form that can be persisted across restarts.
  *
- * @param what {@code ADD_PROVIDER} or {@code PUT_VALUE}
- * @param epochMs when, by the calendar
+ * @param what the {@code ADD_PROVIDER} or {@code PUT_VALUE} request
+ * @param epochMs the wall-clock time at which the request arrived
  */
 public record Left(KadMessage what, PeerId from, Optional<IpAddress> seenAt, long epochMs) {}

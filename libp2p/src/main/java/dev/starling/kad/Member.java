@@ -6,20 +6,23 @@ import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
 import java.util.List;
 
-/** The member that a quest belongs to. */
+/** The services that a DHT node provides to its queries. */
 interface Member {
     KadConfig config();
 
-    /** Of the input that is being handled. */
+    /** Returns the environment of the input that is being handled. */
     Env<? super KadOutput> env();
 
-    /** The known peers that are closest to a key, nearest first. */
+    /** Returns the known peers that are closest to a key, nearest first. */
     List<KadPeer> closest(KadKey to);
 
-    /** Peers of somebody's answer that may be asked: not ourselves, and only where we may go. */
+    /**
+     * Filters the peers in a response. It removes this node, addresses that may not be dialed, and peers that have no
+     * address left.
+     */
     List<KadPeer> usable(List<KadPeer> told);
 
-    /** What we would answer somebody else. */
+    /** Returns the response that this node would give to the request. */
     KadMessage answer(KadMessage question);
 
     void ask(KadPeer peer, KadMessage question, Asks.Asker asker);

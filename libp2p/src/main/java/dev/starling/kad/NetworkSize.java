@@ -11,14 +11,20 @@ import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
 
 /**
- * How many members the network has, estimated from how close the closest are to keys that nobody has chosen; and whether more live around
- * some key than can be, as do those who want to be asked for it (attack notes, 8.6).
+ * Estimates the number of DHT nodes from the distances of the closest peers to random keys. It also detects keys that
+ * have implausibly many close peers, which indicates a Sybil attack on that key.
  */
 final class NetworkSize {
     private static final int REMEMBERED = 16;
-    /** Where so small a share of the distance holds all that are wanted, chance has less than 1 in 1,000 to do with it. */
+    /**
+     * The threshold for a crowded key, as a fraction of the expected distance of the k closest peers. The probability
+     * of a smaller distance in an honest network is below 1 in 1,000.
+     */
     private static final double CROWDED = 0.4;
-    /** To find a key near another takes as many tries as there are places of that size. */
+    /**
+     * The maximum prefix length for generated keys. Finding a key that shares n bits with another takes about 2^n
+     * hashes.
+     */
     private static final int BITS_MAX = 15;
 
     private static final byte[] SHA2_256 = {0x12, 0x20};
@@ -26,20 +32,21 @@ final class NetworkSize {
 
     private final int closest;
     private final Deque<Double> estimates = new ArrayDeque<>();
-    /** The middle one of them. */
+    /** The median of the estimates. */
     private OptionalDouble peers = OptionalDouble.empty();
 
     NetworkSize(int closest) {
         this.closest = closest;
     }
 
-    /** These were found closest to a key that nobody could foresee. */
+    /** Adds an estimate from the peers that were found closest to an unpredictable key. */
     void seen(KadKey target, List<KadPeer> found) {
         if (found.size() < closest) {
             add(found.size());
             return;
         }
-        // The i-th of n is expected at i/(n+1): the line through the origin that fits best.
+        // The i-th of n peers is expected at distance i/(n+1), so this is a least-squares fit of a line through the
+        // origin.
         double squares = 0;
         double products = 0;
         for (int i = 0; i < found.size(); i++) {
@@ -57,14 +64,14 @@ final class NetworkSize {
         peers = middle();
     }
 
-    /** So many are known by now: what was estimated while there were far fewer holds no longer. */
+    /** Discards the estimates that are below half the number of peers now known, because they are outdated. */
     void known(int members) {
         if (estimates.removeIf(estimate -> estimate * 2 < members)) {
             peers = middle();
         }
     }
 
-    /** The middle one of the last estimates; empty before there is one. */
+    /** Returns the median of the recent estimates, or empty if there is no estimate yet. */
     OptionalDouble peers() {
         return peers;
     }
@@ -77,7 +84,7 @@ final class NetworkSize {
                 .findFirst();
     }
 
-    /** Whether the closest that were found are closer than chance would have them. */
+    /** Returns whether the peers found are closer to the key than is plausible for the estimated network size. */
     boolean isCrowded(KadKey target, List<KadPeer> found) {
         OptionalDouble peers = peers();
         return found.size() >= closest
@@ -86,13 +93,16 @@ final class NetworkSize {
                 && target.distance(found.getLast().key()) * peers.getAsDouble() < CROWDED * closest;
     }
 
-    /** How many leading bits those have in common with a key among whom as many as are wanted live by chance. */
+    /** Returns the prefix length of the region around a key that is expected to contain k honest peers. */
     int regionBits() {
         double share = peers().orElse(0) / closest;
         return share < 2 ? 0 : Math.min(BITS_MAX - 2, Math.getExponent(share));
     }
 
-    /** The id of a peer that there need not be, whose key has so many leading bits in common with another and no more. */
+    /**
+     * Generates a synthetic peer id whose key shares exactly {@code bits} leading bits with {@code key}, up to
+     * {@link #BITS_MAX}.
+     */
     static Bytes idNear(KadKey key, int bits, RandomGenerator random) {
         int wanted = Math.min(bits, BITS_MAX);
         byte[] id = new byte[SHA2_256.length + DIGEST_BYTES];

@@ -11,14 +11,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Where a peer can be reached: where it answers, or else all that others say. Many may agree on an address that it has left. */
+/**
+ * Finds the addresses of a peer. The query stops only when that peer itself responds; otherwise the result is all
+ * reported addresses. Agreement among other nodes is not sufficient, because many of them may report the same stale
+ * address.
+ */
 final class PeerAim implements Aim {
 
     private final PeerId wanted;
     private final UnaryOperator<List<KadPeer>> usable;
     private final Set<Multiaddr> addresses = new LinkedHashSet<>();
 
-    /** @param usable leaves out where we may not go */
+    /**
+     * Creates the target for one peer.
+     *
+     * @param usable removes the peers and addresses that may not be dialed
+     */
     PeerAim(PeerId wanted, UnaryOperator<List<KadPeer>> usable) {
         this.wanted = wanted;
         this.usable = usable;
@@ -52,7 +60,7 @@ final class PeerAim implements Aim {
     public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
         return addresses.isEmpty()
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " peers that were asked knows " + wanted)
+                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers knows " + wanted)
                 : new KadNews.Done(List.of(new KadPeer(wanted, List.copyOf(addresses))), asked);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The members closest to a key, and perhaps something that they are to keep. */
+/** Finds the nodes closest to a key, and optionally stores a record on them. */
 final class PlaceAim implements Aim {
     private final Bytes key;
     private final Optional<KadMessage> keep;
@@ -44,7 +44,7 @@ final class PlaceAim implements Aim {
         }
         return taken.isEmpty()
                 ? new KadNews.Failed(
-                        KadNews.Reason.REFUSED, "none of the " + closest.size() + " closest peers would keep it")
+                        KadNews.Reason.REFUSED, "none of the " + closest.size() + " closest peers accepted the record")
                 : new KadNews.Done(taken, asked);
     }
 }

@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Who has said to have what. Where there is no more room, what is farthest from us goes; where one key has too many providers, the one that
- * has not said so for longest.
+ * Stores provider records. When the store is full, it evicts a record of the key that is farthest from this node. When
+ * one key has too many providers, it evicts the least recently announced one.
  */
 final class Providers {
-    /** Of one entry; sixteen ordinary addresses have room. */
+    /** The maximum total size of the addresses in one record, which is enough for sixteen typical addresses. */
     private static final int ADDRESS_BYTES_MAX = 1024;
 
     private record Said(KadPeer peer, Optional<IpAddress> network, long sinceNs) {}
@@ -31,14 +31,18 @@ final class Providers {
     private final Map<PeerId, Integer> ofSender = new HashMap<>();
     private int size;
 
-    /** @param networkMax how many providers of one key may be in one network */
+    /**
+     * Creates an empty store.
+     *
+     * @param networkMax the maximum number of providers of one key in one network
+     */
     Providers(KadKey self, KadConfig.Store config, int networkMax) {
         this.config = config;
         this.networkMax = networkMax;
         held = new TreeMap<>(self::compareDistance);
     }
 
-    /** The most records that one peer may store here. */
+    /** Returns the maximum number of records that one peer may store here. */
     int perSenderMax() {
         return config.providersOfSender();
     }
@@ -47,13 +51,13 @@ final class Providers {
         return size;
     }
 
-    /** Whether this peer has said so after that moment. */
+    /** Returns whether the provider has announced this key after the given time. */
     boolean isSince(Bytes multihash, PeerId provider, long sinceNs) {
         Said said = held.getOrDefault(KadKey.of(multihash), Map.of()).get(provider);
         return said != null && said.sinceNs > sinceNs;
     }
 
-    /** Whether it is remembered now. */
+    /** Adds or renews a record, and returns whether it was stored. */
     boolean add(Bytes multihash, KadPeer provider, Optional<IpAddress> network, long nowNs) {
         KadKey place = KadKey.of(multihash);
         remove(place, provider.id());
@@ -114,7 +118,10 @@ final class Providers {
         ofSender.computeIfPresent(provider, (sender, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Who has it, the latest first, who is most likely there still; after a while without addresses, which may have changed. */
+    /**
+     * Returns the providers of a key, most recent first because those are most likely still online. Old records are
+     * returned without their addresses, which may have changed.
+     */
     List<KadPeer> of(Bytes multihash, long nowNs) {
         return held.getOrDefault(KadKey.of(multihash), Map.of()).values().stream()
                 .filter(said -> nowNs - said.sinceNs < config.lifeNs())
@@ -125,7 +132,7 @@ final class Providers {
                 .reversed();
     }
 
-    /** Lets go of what has been said too long ago. */
+    /** Removes the expired records. */
     void sweep(long nowNs) {
         Iterator<Map<PeerId, Said>> keys = held.values().iterator();
         while (keys.hasNext()) {

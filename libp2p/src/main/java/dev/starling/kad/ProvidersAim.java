@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Finds all providers of a multihash by asking every node around its key. */
+/** Finds all providers of a multihash by querying every node around its key. */
 final class ProvidersAim implements Aim {
-    /** So many more are taken of each member where all are heard. */
+    /** The maximum number of new providers accepted from one node's response. */
     private static final int OF_ONE_MEMBER = 20;
 
     private final Bytes multihash;
@@ -23,7 +23,11 @@ final class ProvidersAim implements Aim {
     private final UnaryOperator<KadPeer> reachable;
     private final Map<PeerId, KadPeer> found = new LinkedHashMap<>();
 
-    /** @param reachable leaves out addresses where we may not go */
+    /**
+     * Creates the target for one multihash.
+     *
+     * @param reachable removes the addresses that may not be dialed
+     */
     ProvidersAim(Bytes multihash, PeerId self, UnaryOperator<KadPeer> reachable) {
         this.multihash = multihash;
         this.self = self;
@@ -41,7 +45,7 @@ final class ProvidersAim implements Aim {
         for (KadPeer told : answer.providers()) {
             KadPeer provider = reachable.apply(told);
             KadPeer known = found.get(provider.id());
-            // Whoever named it first may have lied about where it is.
+            // A provider is reported again if its addresses differ, because the first node may have given false ones.
             boolean news = known == null
                     || (!provider.addresses().isEmpty()
                             && Collections.disjoint(known.addresses(), provider.addresses()));
@@ -62,7 +66,7 @@ final class ProvidersAim implements Aim {
     static KadNews outcome(Collection<KadPeer> found, int asked) {
         return found.isEmpty()
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " peers that were asked knows who has it")
+                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers knows a provider")
                 : new KadNews.Done(List.copyOf(found), asked);
     }
 

@@ -11,11 +11,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * From a wish to its outcome: finds the peers that are closest to a key, hears them, and leaves with them what is to be kept. Where more
- * live around the key than can be, somebody may want to hide what is there; then all are heard who live where the closest would by chance.
+ * One DHT query, from the command to its result. It finds the peers closest to a key, evaluates their responses, and
+ * stores a record on them if the target has one.
+ *
+ * <p>If implausibly many peers are close to the key, an attacker may be trying to eclipse it. The query then covers the
+ * whole region in which the k closest honest peers are expected.
  */
 final class Quest {
-    /** In how many parts a region is looked through: the half that differs in the next bit, a quarter, an eighth. */
+    /**
+     * The number of lookups that cover a region: one for the half that differs in the next bit, one for a quarter and
+     * one for an eighth.
+     */
     private static final int PARTS = 3;
 
     private final Member member;
@@ -27,7 +33,7 @@ final class Quest {
     private int asked;
     private boolean enough;
     private boolean over;
-    /** Searches of the first part that are under way. */
+    /** The number of lookups of the first phase that are still running. */
     private int open;
 
     private boolean searched;
@@ -53,9 +59,13 @@ final class Quest {
         }
     }
 
-    /** @param seeds peers to ask beside those that are known */
+    /**
+     * Starts the query.
+     *
+     * @param seeds peers to query in addition to those in the routing table
+     */
     void begin(KadPeer self, List<KadPeer> seeds) {
-        // What was left here is as good as what others have.
+        // The local store counts like the response of any other node.
         enough = aim.heard(self, member.answer(aim.question()), this::tell);
         Set<KadPeer> known = new LinkedHashSet<>(member.closest(main.target()));
         known.addAll(seeds);
@@ -66,7 +76,8 @@ final class Quest {
             KadNews outcome = aim.outcome(List.of(), List.of(), 0);
             end(
                     outcome instanceof KadNews.Failed
-                            ? new KadNews.Failed(KadNews.Reason.ALONE, "no other member of the network is known here")
+                            ? new KadNews.Failed(
+                                    KadNews.Reason.ALONE, "the DHT routing table is empty: no other node is known")
                             : outcome);
         } else {
             begin(main);
@@ -84,7 +95,9 @@ final class Quest {
         deadlineNs = member.env().nowNs() + member.config().search().timeoutNs();
     }
 
-    /** Without an idea of how many members there are nobody can say how many live around a key by chance. */
+    /**
+     * Estimates the network size with a lookup of a random key. Without an estimate, a crowded key cannot be detected.
+     */
     private void measure(List<KadPeer> known) {
         Bytes anywhere = NetworkSize.idNear(main.target(), 0, member.env().random());
         Search[] search = new Search[1];
@@ -115,7 +128,7 @@ final class Quest {
         }
     }
 
-    // ---- around a crowded key
+    // ---- region search around a crowded key
 
     private void region(List<KadPeer> closest) {
         stages.clear();
@@ -157,7 +170,7 @@ final class Quest {
         round.begin();
     }
 
-    // ---- the end
+    // ---- store phase and result
 
     private void leave(List<KadPeer> with) {
         if (over) {
@@ -187,7 +200,7 @@ final class Quest {
         }
     }
 
-    /** Nobody waits for it any more: nobody else is asked. */
+    /** Cancels the query, so that it sends no further requests. */
     void giveUp() {
         over = true;
         List.copyOf(stages).forEach(Stage::stop);
@@ -201,7 +214,7 @@ final class Quest {
         return deadlineNs;
     }
 
-    /** The time is over: what there is has to do. */
+    /** Handles a timeout by ending the current stages with the results that they have. */
     void expire() {
         deadlineNs = member.env().nowNs() + member.config().search().timeoutNs();
         List.copyOf(stages).forEach(Stage::stop);

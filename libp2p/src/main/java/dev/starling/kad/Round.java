@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Tells each of some peers something, a few at once, and waits for their answers. */
+/** Sends one request to each peer in a list, with limited concurrency, and waits for the responses. */
 final class Round implements Stage, Asks.Asker {
     private final Member member;
     private final Function<KadPeer, Optional<KadMessage>> message;
@@ -20,7 +20,11 @@ final class Round implements Stage, Asks.Asker {
     private int underWay;
     private boolean over;
 
-    /** @param message what a peer is told; empty where it is passed over */
+    /**
+     * Creates a batch that has not started yet.
+     *
+     * @param message returns the request for a peer, or empty to skip that peer
+     */
     Round(
             Member member,
             List<KadPeer> peers,
@@ -68,7 +72,7 @@ final class Round implements Stage, Asks.Asker {
         }
     }
 
-    /** All are waited for: whoever is left out does not have it. */
+    /** Does nothing. The batch waits for slow peers too, because a skipped peer would not get the record. */
     @Override
     public void slow(KadPeer peer) {}
 
@@ -85,7 +89,7 @@ final class Round implements Stage, Asks.Asker {
         end();
     }
 
-    /** Those who have answered, in the order in which they did. */
+    /** Returns the peers that have responded, in the order of their responses. */
     List<KadPeer> taken() {
         return taken;
     }

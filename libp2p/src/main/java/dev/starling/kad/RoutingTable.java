@@ -14,15 +14,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers that a member knows, in buckets by how many leading bits of their keys are its own. Only who has answered comes in; who does
- * is kept for as long as he answers, since who has been there for long will be (Maymounkov and Mazières, 2.1). Peers of one network can
- * fill neither a bucket nor the table.
+ * The Kademlia routing table. Peers are stored in buckets by the length of the prefix that their key shares with the
+ * local key.
+ *
+ * <p>Only a peer that has responded is inserted. It stays as long as it responds, because long-lived peers tend to
+ * remain online (Maymounkov and Mazières, 2.1). Diversity limits prevent the peers of one network from filling a bucket
+ * or the table.
  */
 final class RoutingTable {
     private final KadKey self;
     private final int closest;
     private final KadConfig.Table config;
-    /** Networks whose peers are counted; such as private ones are not where everybody is in them. */
+    /**
+     * Selects the addresses that are subject to the diversity limits. Private networks, for example, are exempt if all
+     * peers are in them.
+     */
     private final Predicate<IpAddress> counted;
 
     private final List<Bucket> buckets = new ArrayList<>();
@@ -40,7 +46,7 @@ final class RoutingTable {
         return size;
     }
 
-    /** How many buckets there are up to the deepest one that has known a peer. */
+    /** Returns the number of buckets up to the deepest one that has been used. */
     int depth() {
         return buckets.size();
     }
@@ -54,10 +60,10 @@ final class RoutingTable {
     }
 
     /**
-     * A peer has answered, or says that it serves on a connection that is there.
+     * Records that a peer has responded, and inserts it if its bucket has room.
      *
-     * @param seenAt where it is; empty where nobody knows
-     * @return whether it is in the table now and was not before
+     * @param seenAt the peer's observed IP address, or empty if it is unknown
+     * @return whether the peer was newly inserted
      */
     boolean heard(KadPeer peer, Optional<IpAddress> seenAt, long nowNs) {
         if (peer.key().equals(self)) {
@@ -82,7 +88,7 @@ final class RoutingTable {
         return false;
     }
 
-    /** A peer says itself where it is. What others say of one who is known changes nothing. */
+    /** Updates a peer's addresses from the peer's own report. Reports by other nodes never change an existing entry. */
     void moved(KadPeer peer) {
         Bucket bucket = bucket(peer.key());
         int known = bucket.find(peer.id());
@@ -91,12 +97,12 @@ final class RoutingTable {
         }
     }
 
-    /** The network of a peer, where it is counted. */
+    /** Returns the peer's network prefix, or null if the diversity limits do not apply to it. */
     private @Nullable IpAddress network(Optional<IpAddress> seenAt) {
         return seenAt.filter(counted).map(IpAddress::prefix).orElse(null);
     }
 
-    /** Whether a peer that is not known yet would come in if it answered. */
+    /** Returns whether the peer is not in the table yet and would be inserted if it responded. */
     boolean hasPlaceFor(KadPeer peer, Optional<IpAddress> seenAt) {
         Bucket bucket = bucket(peer.key());
         return (bucket.size() < closest || bucket.doubtful() >= 0)
@@ -132,16 +138,16 @@ final class RoutingTable {
     }
 
     /**
-     * A peer has not answered. Where another waits for its place that one has it now; otherwise the peer stays for a while, in case it is
-     * us whom nobody answers, but others are not told of it.
+     * Records a failed request. If a replacement is available, it takes the peer's place. Otherwise the peer stays for
+     * a few more failures, in case our own network is down, but it is left out of responses.
      *
-     * @return whether it has left the table
+     * @return whether the peer was evicted
      */
     boolean failed(KadPeer peer) {
         Bucket bucket = bucket(peer.key());
         bucket.waitsNoMore(peer);
         int known = bucket.find(peer.id());
-        // Who was looked for where somebody else has sent us may well be where we know it.
+        // A failure at addresses from another node does not show that the addresses in the table are stale.
         if (known < 0 || !peer.addresses().containsAll(bucket.peer(known).addresses())) {
             return false;
         }
@@ -160,7 +166,7 @@ final class RoutingTable {
         return left[0];
     }
 
-    /** A peer serves no longer. */
+    /** Removes a peer that is no longer a DHT server. */
     void remove(KadPeer peer) {
         Bucket bucket = bucket(peer.key());
         bucket.waitsNoMore(peer);
@@ -171,8 +177,8 @@ final class RoutingTable {
     }
 
     /**
-     * The known peers that are closest to a key, nearest first: those that have answered when last asked, or where there is none of
-     * these, any.
+     * Returns the known peers closest to a key, nearest first. Peers whose last request failed are returned only if
+     * there are no others.
      */
     List<KadPeer> closest(KadKey to, int count) {
         List<KadPeer> found = closest(to, count, false);
@@ -180,8 +186,8 @@ final class RoutingTable {
     }
 
     /**
-     * Whoever shares the key's own bucket with it is closest; then come all deeper buckets, whose peers differ from the key at the same
-     * bit, and then the shallower ones, one by one.
+     * Collects the closest peers in order of distance. The key's own bucket comes first. All deeper buckets follow
+     * together, because their peers differ from the key at the same bit, and then the shallower buckets one by one.
      */
     private List<KadPeer> closest(KadKey to, int count, boolean doubtful) {
         List<KadPeer> found = new ArrayList<>(count);
@@ -196,7 +202,10 @@ final class RoutingTable {
         return found;
     }
 
-    /** Sorted as they come in: they are few, and a comparator would go to three objects for each comparison. */
+    /**
+     * Appends the nearest peers of the given buckets. It uses insertion sort, because there are few peers and a
+     * comparator would dereference three objects per comparison.
+     */
     private static void collect(List<Bucket> from, KadKey to, int count, boolean doubtful, List<KadPeer> into) {
         int wanted = count - into.size();
         if (wanted <= 0) {
@@ -232,18 +241,18 @@ final class RoutingTable {
         return order == 0 ? to.compareDistance(peer.key(), other.key()) < 0 : order < 0;
     }
 
-    /** Everybody, the farthest first. */
+    /** Returns all peers, farthest bucket first. */
     List<KadPeer> peers() {
         return silent(Long.MAX_VALUE);
     }
 
-    /** Anybody in a bucket. */
+    /** Returns a random peer from a bucket, or empty if the bucket is empty. */
     Optional<KadPeer> somebody(int bucket, RandomGenerator random) {
         Bucket from = buckets.get(bucket);
         return from.size() == 0 ? Optional.empty() : Optional.of(from.peer(random.nextInt(from.size())));
     }
 
-    /** Those who have not been heard since then, the farthest first. */
+    /** Returns the peers that have not responded since the given time, farthest bucket first. */
     List<KadPeer> silent(long sinceNs) {
         List<KadPeer> silent = new ArrayList<>();
         for (Bucket bucket : buckets) {
@@ -256,7 +265,7 @@ final class RoutingTable {
         return silent;
     }
 
-    /** Buckets with peers in which nobody has been looked for since then; they count as looked at now. */
+    /** Returns the non-empty buckets without a lookup since the given time, and marks them as refreshed. */
     List<Integer> stale(long sinceNs, long nowNs) {
         List<Integer> stale = new ArrayList<>();
         for (int i = 0; i < buckets.size(); i++) {
@@ -270,8 +279,8 @@ final class RoutingTable {
     }
 
     /**
-     * A search for ourselves has found these, nearest first, and nobody else is as near: deeper buckets than that of the farthest hold
-     * nobody whom it has not met.
+     * Handles the result of a self-lookup, nearest first. The buckets deeper than that of the farthest result count as
+     * refreshed, because the lookup has met all their peers.
      */
     void lookedAround(List<KadPeer> found, long nowNs) {
         if (found.size() >= closest) {
@@ -282,7 +291,7 @@ final class RoutingTable {
         }
     }
 
-    /** Somebody is looked for near this key. */
+    /** Marks the bucket of a key as refreshed by a lookup. */
     void lookedAt(KadKey key, long nowNs) {
         int common = self.commonBits(key);
         if (common < buckets.size()) {

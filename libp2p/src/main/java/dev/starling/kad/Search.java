@@ -9,12 +9,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** A lookup on its way: asks each peer the same, and hears what it says. */
+/**
+ * The lookup stage of a query. It drives a {@link Lookup}, sends the same request to each peer and passes the responses
+ * to a handler.
+ */
 final class Search implements Stage, Asks.Asker {
-    /** Hears what a peer has said. */
+    /** The callback for the responses of a stage. */
     @FunctionalInterface
     interface Hearer {
-        /** Whether that is enough. */
+        /** Handles a response, and returns true if the stage can stop. */
         boolean heard(KadPeer from, KadMessage answer, int depth);
     }
 
@@ -41,7 +44,7 @@ final class Search implements Stage, Asks.Asker {
                 (one, other) -> Collections.disjoint(one.addresses(), other.addresses()));
     }
 
-    /** For nothing but the peers around a key. */
+    /** Creates a FIND_NODE lookup that only finds the peers closest to a key. */
     static Search of(Member member, Bytes key, Runnable ended) {
         return new Search(
                 member, KadMessage.about(KadMessage.Type.FIND_NODE, key), (from, answer, depth) -> false, ended);
@@ -97,7 +100,7 @@ final class Search implements Stage, Asks.Asker {
         return lookup.target();
     }
 
-    /** The closest that have answered. */
+    /** Returns the closest peers that have responded. */
     List<KadPeer> closest() {
         return lookup.closest();
     }

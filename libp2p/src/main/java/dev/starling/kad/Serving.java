@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Answers others from the routing table and from what was left here. */
+/** Responds to inbound DHT requests from the routing table and the record stores. */
 final class Serving {
-    /** What has been refused, and why. */
+    /** Thrown if a request is rejected. The message is the reason code for counters. */
     static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -28,11 +28,11 @@ final class Serving {
         }
     }
 
-    /** What is said again within that is not written down again. */
+    /** A record that is repeated within this interval is not persisted again. */
     private static final long WRITTEN_NS = 3600 * 1_000_000_000L;
 
     static final int MULTIHASH_BYTES_MAX = 80;
-    /** Of one peer; a lookup asks each once. */
+    /** The request rate limit per peer. A lookup queries each peer only once. */
     private static final int ASKS_PER_SECOND = 50;
 
     private static final int ASKS_BURST = 500;
@@ -49,7 +49,11 @@ final class Serving {
     /** Kubo sends all its records for one node in a single run, and does not repeat those that a reset has discarded. */
     private final RateTable<PeerId> addProviderRates;
 
-    /** @param reachable leaves out addresses where nobody should be sent */
+    /**
+     * Creates the handler.
+     *
+     * @param reachable removes the addresses that must not be passed on to other peers
+     */
     Serving(
             RoutingTable table,
             Values values,
@@ -70,11 +74,11 @@ final class Serving {
     }
 
     /**
-     * The answer; empty where the question has none.
+     * Handles a request and returns the response, or empty if the request type has no response.
      *
-     * @param self where this member is
-     * @param keeper takes what is to outlive this member
-     * @throws Refused with a word for counters
+     * @param self this node and its addresses
+     * @param keeper receives the records that should be persisted
+     * @throws Refused if the request is rejected
      */
     Optional<KadMessage> answer(
             KadInput.Asked asked, KadPeer self, long nowNs, long epochMs, Consumer<? super Left> keeper)
@@ -104,9 +108,9 @@ final class Serving {
         };
     }
 
-    /** Takes back what was left with an earlier life, if it still holds. */
+    /** Restores a record from an earlier process run, if it is still valid. */
     void restore(Left left, long lifeNs, long nowNs, long epochMs) {
-        // A clock that was set back makes nothing younger than it can be.
+        // If the clock was set back, the age is zero rather than negative.
         long ageNs = Math.max(0, epochMs - left.epochMs()) * 1_000_000;
         if (ageNs < 0 || ageNs >= lifeNs) {
             return;
@@ -119,11 +123,11 @@ final class Serving {
                 provide(asked, nowNs - ageNs);
             }
         } catch (Refused noLonger) {
-            // Such as a name that has run out meanwhile.
+            // The record is no longer valid. For example, an IPNS record may have expired.
         }
     }
 
-    /** What is known here. */
+    /** Builds the response to a read request from local data. */
     KadMessage found(KadInput.Asked asked, KadPeer self, long nowNs) {
         KadMessage question = asked.question();
         Bytes key = question.key();
@@ -149,10 +153,10 @@ final class Serving {
     }
 
     /**
-     * Keeps a value.
+     * Stores a value.
      *
-     * @param sinceNs when it was left
-     * @return whether it is news
+     * @param sinceNs the time at which the value was received
+     * @return whether the value needs to be persisted
      */
     private boolean keep(KadInput.Asked asked, long sinceNs, long nowNs, long epochMs) throws Refused {
         Optional<KadRecord> record = asked.question().record();
@@ -180,7 +184,7 @@ final class Serving {
         return !again;
     }
 
-    /** The value that is kept, while it may stand there: one that has run out keeps no other away. */
+    /** Returns the stored value if it is still valid. An expired value must not block a new one. */
     Optional<Bytes> held(Bytes key, long nowNs, long epochMs) {
         Optional<Bytes> held = values.get(key, nowNs).map(KadRecord::value);
         try {
@@ -191,7 +195,7 @@ final class Serving {
         }
     }
 
-    /** Nobody speaks for others. Returns whether it is news. */
+    /** Stores a provider record, and returns whether it needs to be persisted. A peer may announce only itself. */
     private boolean provide(KadInput.Asked asked, long nowNs) throws Refused {
         if (asked.question().key().length() > MULTIHASH_BYTES_MAX) {
             throw new Refused("no-multihash");

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds a limited number of providers without letting one node choose them. A provider counts as soon as two nodes have named it, which
- * is quick because a record is stored on 20. If the search ends with places left, the nodes fill them in turns.
+ * Finds a limited number of providers without letting one node choose them. A provider is accepted as soon as two nodes
+ * have named it, which happens quickly because a record is stored on 20 nodes. If the search ends with too few
+ * providers, the rest are taken from the nodes' responses in round-robin order.
  */
 final class SomeProvidersAim implements Aim {
     private final Bytes multihash;
@@ -24,10 +25,14 @@ final class SomeProvidersAim implements Aim {
     private final PeerId self;
     private final UnaryOperator<KadPeer> reachable;
     private final Map<PeerId, KadPeer> found = new LinkedHashMap<>();
-    /** The providers that only one node has named so far, by that node. */
+    /** The providers that only one node has named so far, keyed by that node. */
     private final Map<PeerId, Map<PeerId, KadPeer>> unconfirmed = new LinkedHashMap<>();
 
-    /** @param reachable removes the addresses that may not be dialed */
+    /**
+     * Creates the target for one multihash.
+     *
+     * @param reachable removes the addresses that may not be dialed
+     */
     SomeProvidersAim(Bytes multihash, int wanted, PeerId self, UnaryOperator<KadPeer> reachable) {
         this.multihash = multihash;
         this.wanted = wanted;

@@ -1,7 +1,7 @@
 package dev.starling.kad;
 
-/** A part of a quest that takes a while. */
+/** An asynchronous step of a query. */
 interface Stage {
-    /** Ends it with what there is; who waits for it is told. */
+    /** Ends the stage with the results so far, and runs its completion callback. */
     void stop();
 }

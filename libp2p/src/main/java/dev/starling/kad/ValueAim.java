@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The best value of a key. Those of the closest that have none, or an older one, get it in the end. */
+/**
+ * Finds the best value of a key. Afterwards, the closest peers that returned no value or an older one are sent the best
+ * value.
+ */
 final class ValueAim implements Aim {
     private final Bytes key;
     private final int enough;
@@ -78,7 +81,7 @@ final class ValueAim implements Aim {
     public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
         return best == null
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " peers that were asked has a value for it")
+                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers has a value for the key")
                 : new KadNews.Done(List.copyOf(has.keySet()), asked);
     }
 }

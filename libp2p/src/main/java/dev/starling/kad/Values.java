@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Values that others have left here. Where there is no more room the one goes that is farthest from us: others are nearer to it, and have
- * it as well.
+ * Stores DHT values. When the store is full, it evicts the value whose key is farthest from this node, because closer
+ * nodes also hold that value.
  */
 final class Values {
     private record Held(KadRecord record, PeerId sender, long untilNs) {
@@ -21,7 +21,7 @@ final class Values {
     }
 
     private final KadConfig.Store config;
-    /** By their places, nearest first. */
+    /** The values by Kademlia key, nearest first. */
     private final TreeMap<KadKey, Held> held;
 
     private final Map<PeerId, Integer> ofSender = new HashMap<>();
@@ -41,13 +41,16 @@ final class Values {
         return found == null || found.untilNs <= nowNs ? Optional.empty() : Optional.of(found.record);
     }
 
-    /** Whether what is kept under the key was left after that moment. */
+    /** Returns whether the value of the key was stored after the given time. */
     boolean isSince(Bytes key, long sinceNs) {
         Held found = held.get(KadKey.of(key));
         return found != null && found.untilNs - config.lifeNs() > sinceNs;
     }
 
-    /** Whether it is kept now; the caller has found it better than what was there. */
+    /**
+     * Stores a value if the limits permit, and returns whether it did. The caller has checked that the value may
+     * replace the existing one.
+     */
     boolean put(KadRecord record, PeerId sender, long nowNs) {
         KadKey place = KadKey.of(record.key());
         Held fresh = new Held(record, sender, nowNs + config.lifeNs());
@@ -77,7 +80,7 @@ final class Values {
         }
     }
 
-    /** Lets go of what has been here for too long. */
+    /** Removes the expired values. */
     void sweep(long nowNs) {
         held.entrySet().stream()
                 .filter(one -> one.getValue().untilNs <= nowNs)

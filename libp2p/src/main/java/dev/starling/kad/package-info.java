@@ -1,19 +1,20 @@
 /**
- * Kademlia (libp2p specs, kad-dht): finds peers, who has some content, and small signed values in a network that nobody runs.
+ * The Kademlia DHT (libp2p specs, kad-dht), which finds peers, content providers and small signed values without
+ * central servers.
  *
  * <pre>
- *   who asks                                          who serves
+ *   client                                            server
  *   KadMachine ── Ask: FIND_NODE, GET_… ──► stream ──► Asked ── KadMachine
- *     Quest                                             RoutingTable: the 20 closest that it knows
- *       Lookup: asks ever closer peers                  Providers, Values: what others have left with it
- *       region: all who live around the key,
- *               where more are close than can be
- *       leaves something with the closest
+ *     Query                                             RoutingTable: the 20 closest known peers
+ *       Lookup: queries ever closer peers               ProviderStore, ValueStore: records of other peers
+ *       region search: all peers around the key,
+ *               if implausibly many are close to it
+ *       stores records on the closest peers
  * </pre>
  *
- * <p>A {@link dev.starling.kad.KadMachine} is one member of the network. It speaks in messages and leaves streams to its world, so that a
- * simulation of many members runs the same. Left out: the deprecated PING message, and publishing to peers that are only guessed to be
- * close.
+ * <p>A {@link dev.starling.kad.KadMachine} is one DHT node. It handles whole messages and leaves streams to its driver,
+ * so that simulations with many nodes run the same code. The deprecated PING message and optimistic provide (publishing
+ * to peers that are only estimated to be close) are not implemented.
  */
 @NullMarked
 package dev.starling.kad;

@@ -1,39 +1,39 @@
 package dev.starling.mux;
 
 /**
- * What the numbers mean that go-libp2p gives as the reason when it ends a connection or resets a stream (libp2p specs, pull
- * requests 622 and 623; {@code core/network} of go-libp2p). All others are the application's.
+ * Describes the error codes that go-libp2p sends when it closes a connection or resets a stream (libp2p specs, pull
+ * requests 622 and 623; {@code core/network} in go-libp2p). All other codes are application-defined.
  */
 public final class ErrorCodes {
     private static final int CONNECTION_FIRST = 0x1000;
     private static final int STREAM_FIRST = 0x1001;
 
     private static final String[] WORDS = {
-        "no protocol was agreed on",
-        "it has no room for more",
-        "too much at a time",
-        "a broken protocol",
-        "another one takes its place",
-        "it was hardly used",
-        "the other side shuts down",
-        "the other side does not want it",
-        "a reason without a number"
+        "protocol negotiation failed",
+        "resource limit exceeded",
+        "rate limited",
+        "protocol violation",
+        "supplanted by another connection or stream",
+        "garbage collected",
+        "the remote peer is shutting down",
+        "rejected by the remote peer's connection gater",
+        "the original code is out of range"
     };
 
     private ErrorCodes() {}
 
-    /** The code that a connection ended with, for people. */
+    /** Returns a human-readable description of a connection error code. */
     public static String ofConnection(long code) {
         return text(code, CONNECTION_FIRST);
     }
 
-    /** The code that a stream was reset with, for people. */
+    /** Returns a human-readable description of a stream reset code. */
     public static String ofStream(long code) {
         return text(code, STREAM_FIRST);
     }
 
     private static String text(long code, int first) {
         long at = code - first;
-        return at < 0 || at >= WORDS.length ? "the code " + code : "the code " + code + ": " + WORDS[(int) at];
+        return at < 0 || at >= WORDS.length ? "error code " + code : "error code " + code + ": " + WORDS[(int) at];
     }
 }

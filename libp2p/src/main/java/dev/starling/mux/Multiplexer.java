@@ -3,37 +3,38 @@ package dev.starling.mux;
 import dev.starling.core.Machine;
 
 /**
- * Carries many streams over one connection: {@link YamuxMachine} over a plain byte stream, or the streams that a transport has of its
- * own. Beside what it puts out it tells how far the bytes are that were written.
+ * A stream multiplexer, which carries many streams over one connection. It is either {@link YamuxMachine} on a plain
+ * byte stream or an adapter for a transport's native streams. In addition to its outputs, it reports the delivery
+ * progress of written bytes.
  */
 public interface Multiplexer extends Machine<MuxInput, MuxOutput> {
-    /** What {@link #resetCode} says of a stream that we have given up, as the other side takes nothing of it. */
+    /** The {@link #resetCode} of a stream that we have reset because the remote peer stopped reading it. */
     long NOT_TAKEN = -1;
 
-    /** Whether the other side has said that it goes away, with nothing wrong. */
+    /** Returns whether the remote peer has sent a GoAway without an error. */
     boolean goneAway();
 
     /**
-     * What the other side gave as the reason of the reset that {@link MuxOutput.WasReset} tells of; 0 where it gave none, {@link
-     * #NOT_TAKEN} where the reset is ours. Valid while that output is taken.
+     * Returns the error code of the reset that {@link MuxOutput.WasReset} reports: 0 if the remote peer gave no code,
+     * or {@link #NOT_TAKEN} if we reset the stream. The value is valid only while that output is being handled.
      */
     long resetCode();
 
     /**
-     * Bytes that were written and never sent, though the application had not reset their stream: the other side took no
-     * more, or the connection ended.
+     * Returns the number of written bytes that were never sent because the remote peer stopped reading or the
+     * connection ended. Streams that the application has reset do not count.
      */
     long undeliveredBytes();
 
-    /** Bytes that were written and have not left, or of which nobody knows yet whether they have come. */
+    /** Returns the number of written bytes that have not been sent, or whose arrival is not yet confirmed. */
     long unarrivedBytes();
 
-    /** Bytes that were written and have left. */
+    /** Returns the number of written bytes that have been sent. */
     long takenBytes();
 
-    /** Bytes that were written and wait to be sent. */
+    /** Returns the number of written bytes that are waiting to be sent. */
     long waitingBytes();
 
-    /** How many bytes may still go down before more {@link MuxInput.Room} is given. */
+    /** Returns the number of bytes that may still be passed down before more {@link MuxInput.Room} is granted. */
     long roomBytes();
 }

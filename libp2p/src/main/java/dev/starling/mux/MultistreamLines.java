@@ -6,15 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of multistream-select: a varint length, then text that ends with a line feed. */
+/**
+ * Encodes and decodes multistream-select messages, which consist of a varint length and a line of text that ends with a
+ * line feed.
+ */
 final class MultistreamLines {
-    /** The longest line with its line feed, in bytes. */
+    /** The maximum length of a line including its line feed, in bytes. */
     static final int LINE_MAX = 1024;
 
     static final String HEADER = "/multistream/1.0.0";
     static final String REFUSAL = "na";
 
-    /** A line that no correct peer sends. */
+    /** Thrown for a line that violates the protocol. */
     static final class BadLine extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -26,7 +29,10 @@ final class MultistreamLines {
     private static final int CAPACITY_MIN = 64;
     private static final byte[] NOTHING = {};
 
-    /** Grows with what has come, and is let go with the line: a machine that has agreed stays for as long as its stream. */
+    /**
+     * The buffer grows with the received data and is released after each line, because a machine lives as long as its
+     * stream.
+     */
     private byte[] line = NOTHING;
 
     private int have;
@@ -35,9 +41,9 @@ final class MultistreamLines {
     private boolean inLine;
 
     /**
-     * Takes bytes up to the end of a line, and none beyond it.
+     * Consumes bytes up to the end of one line, and no further.
      *
-     * @return the line without its line feed, or null when more bytes are needed
+     * @return the line without its line feed, or null if more bytes are needed
      */
     @Nullable
     String read(ByteBuffer in) throws BadLine {
@@ -73,29 +79,29 @@ final class MultistreamLines {
         length |= (next & 0x7f) << (7 * prefixBytes);
         prefixBytes++;
         if (next < 0) {
-            // Two bytes hold every permitted length.
+            // Every permitted length fits into two bytes.
             if (prefixBytes == 2) {
                 throw new BadLine("a line is longer than " + LINE_MAX + " bytes");
             }
             return;
         }
-        // A length in more bytes than it needs is none (multiformats, unsigned-varint).
+        // A length that is not minimally encoded is invalid (multiformats, unsigned-varint).
         if (length < 1 || length > LINE_MAX || (prefixBytes > 1 && next == 0)) {
-            throw new BadLine("a line's length is written as " + length + " in " + prefixBytes + " bytes; 1 to "
-                    + LINE_MAX + " in as few as possible are allowed");
+            throw new BadLine("invalid line length " + length + " in " + prefixBytes
+                    + " bytes; it must be a minimal varint from 1 to " + LINE_MAX);
         }
         inLine = true;
     }
 
     /**
-     * A line as it goes over the wire.
+     * Encodes a line for the wire.
      *
-     * @throws IllegalArgumentException for text that is too long or holds a line feed
+     * @throws IllegalArgumentException if the text is empty, is too long or contains a line feed
      */
     static byte[] write(String text) {
         byte[] bytes = (text + "\n").getBytes(StandardCharsets.UTF_8);
         if (bytes.length > LINE_MAX || text.isEmpty() || text.indexOf('\n') >= 0) {
-            throw new IllegalArgumentException("cannot negotiate \"" + text + "\": a protocol id has 1 to "
+            throw new IllegalArgumentException("cannot negotiate \"" + text + "\": a protocol id must have 1 to "
                     + (LINE_MAX - 1) + " bytes and no line feed");
         }
         byte[] prefix = Varint.encode(bytes.length);

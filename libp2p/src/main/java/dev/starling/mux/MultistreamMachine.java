@@ -10,28 +10,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of multistream-select 1.0. Its result is the protocol agreed on; from then on bytes pass through unchanged, and
- * once {@link #transparent()} the layer may as well be taken out.
+ * One side of multistream-select 1.0. Its result is the negotiated protocol. After that, bytes pass through unchanged,
+ * and the layer can be removed once it is {@link #transparent()}.
  *
- * <p>Order of calls: {@link LayerInput.Begin}, then bytes from below until {@link LayerOutput.Ready} or {@link
- * LayerOutput.Fail}. Failures: {@code refused}, {@code bad-line}, {@code unexpected-line}, {@code too-many-proposals},
- * {@code ended-early}, {@code timeout}.
+ * <p>The first input is {@link LayerInput.Begin}, followed by bytes from below until the machine emits
+ * {@link LayerOutput.Ready} or {@link LayerOutput.Fail}. The failure codes are {@code refused}, {@code bad-line},
+ * {@code unexpected-line}, {@code too-many-proposals}, {@code ended-early} and {@code timeout}.
  */
 public final class MultistreamMachine implements Machine<LayerInput, LayerOutput<String>> {
-    /** Proposals a responder reads before it gives up. */
+    /** The maximum number of proposals that a responder reads. */
     public static final int PROPOSALS_MAX = 16;
 
-    /** Ten seconds: what go and js wait for a negotiation. */
+    /** The negotiation timeout of ten seconds, as in go-libp2p and js-libp2p. */
     public static final long TIMEOUT_NS = 10_000_000_000L;
 
     private enum State {
         /** Before {@link LayerInput.Begin}. */
         NEW,
-        /** The other side's header is awaited. */
+        /** Waiting for the remote peer's header. */
         HEADER,
-        /** A proposal, or the answer to ours. */
+        /** Waiting for a proposal, or for the response to ours. */
         LINE,
-        /** Nothing more is awaited. */
+        /** The negotiation is complete. */
         OPEN,
         FAILED
     }
@@ -53,28 +53,28 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
     }
 
     /**
-     * Proposes these protocols, the preferred one first.
+     * Creates an initiator that proposes the given protocols in order of preference.
      *
-     * @throws IllegalArgumentException for none, or one that cannot be written
+     * @throws IllegalArgumentException if the list is empty or contains an invalid protocol id
      */
     public static MultistreamMachine initiator(List<String> protocols) {
         if (protocols.isEmpty()) {
-            throw new IllegalArgumentException("an initiator proposes at least one protocol");
+            throw new IllegalArgumentException("an initiator must propose at least one protocol");
         }
         return new MultistreamMachine(protocols, null, false);
     }
 
-    /** Proposes one protocol and is ready without waiting for the answer. */
+    /** Creates an initiator that proposes one protocol and is ready without waiting for the response. */
     public static MultistreamMachine lazy(String protocol) {
         return new MultistreamMachine(List.of(protocol), null, true);
     }
 
-    /** Answers proposals: takes the first one that is supported. */
+    /** Creates a responder that accepts the first supported proposal. */
     public static MultistreamMachine responder(Predicate<String> supported) {
         return new MultistreamMachine(List.of(), supported, false);
     }
 
-    /** Whether nothing is left to be negotiated. */
+    /** Returns whether the negotiation is complete, so that the layer only passes bytes through. */
     public boolean transparent() {
         return state == State.OPEN;
     }
@@ -97,13 +97,13 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
                 if (state == State.OPEN) {
                     env.out(new LayerOutput.End<>());
                 } else {
-                    fail("ended-early", "the other side ended the stream before a protocol was agreed on", env);
+                    fail("ended-early", "the remote peer closed the stream before a protocol was negotiated", env);
                 }
             }
             case LayerInput.EndAbove() -> {}
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("timeout", "no protocol was agreed on within " + TIMEOUT_NS / 1_000_000_000L + " s", env);
+                    fail("timeout", "no protocol was negotiated within " + TIMEOUT_NS / 1_000_000_000L + " s", env);
                 }
             }
         }
@@ -154,7 +154,7 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
             }
         }
         if (supported != null && state == State.LINE && !headerSent) {
-            // A dialer may wait for our header before it proposes anything (connections, multistream-select).
+            // A dialer may wait for our header before it sends a proposal (connections, multistream-select).
             headerSent = true;
             env.out(new LayerOutput.Down<>(ByteBuffer.wrap(MultistreamLines.write(MultistreamLines.HEADER))));
         }
@@ -165,7 +165,7 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
             if (line.equals(MultistreamLines.HEADER)) {
                 state = State.LINE;
             } else {
-                fail("unexpected-line", "the other side does not begin with " + MultistreamLines.HEADER, env);
+                fail("unexpected-line", "the remote peer did not begin with " + MultistreamLines.HEADER, env);
             }
         } else if (supported == null) {
             answered(line, env);
@@ -179,11 +179,11 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
         if (line.equals(wanted)) {
             agreed(wanted, !lazy, env);
         } else if (!line.equals(MultistreamLines.REFUSAL)) {
-            fail("unexpected-line", "the other side answers " + wanted + " with something else", env);
+            fail("unexpected-line", "the remote peer sent an invalid response to the proposal " + wanted, env);
         } else if (++proposal < proposals.size()) {
             propose(env);
         } else {
-            fail("refused", "the other side speaks none of " + proposals, env);
+            fail("refused", "the remote peer supports none of " + proposals, env);
         }
     }
 
@@ -194,7 +194,10 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
         } else if (++proposal < PROPOSALS_MAX) {
             send(env, MultistreamLines.REFUSAL);
         } else {
-            fail("too-many-proposals", PROPOSALS_MAX + " protocols were proposed, none of which is known here", env);
+            fail(
+                    "too-many-proposals",
+                    PROPOSALS_MAX + " protocols were proposed, none of which is supported here",
+                    env);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.starling.mux;
 
-/** Why a side wants no more streams. The order is that of yamux's GoAway codes. */
+/** The reason why a peer accepts no more streams. The constants are in the order of yamux's GoAway codes. */
 public enum MuxCode {
-    /** Nothing is wrong. */
+    /** Normal termination. */
     NORMAL,
-    /** The other side has broken the protocol. */
+    /** The remote peer has violated the protocol. */
     PROTOCOL_ERROR,
-    /** This side cannot go on. */
+    /** The sender cannot continue because of an internal error. */
     INTERNAL_ERROR
 }

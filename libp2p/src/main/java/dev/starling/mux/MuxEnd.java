@@ -1,17 +1,17 @@
 package dev.starling.mux;
 
-/** Why a multiplexed connection is over. */
+/** The reason why a multiplexed connection has ended. */
 public enum MuxEnd {
-    /** One side went away and no stream was left. */
+    /** One side sent GoAway, and no streams remained. */
     NORMAL,
-    /** The layers below ended while streams were open, or unannounced. */
+    /** The underlying connection ended while streams were open, or without a GoAway. */
     ENDED_BELOW,
-    /** The other side broke the protocol; it has been told if there was room. */
+    /** The remote peer violated the protocol. It was sent a GoAway if there was room to send one. */
     PROTOCOL_ERROR,
-    /** The other side did not answer a ping in time. */
+    /** The remote peer did not respond to a ping in time. */
     TIMEOUT,
-    /** The other side closed the connection with an error of its own, or accused us of one. */
+    /** The remote peer closed the connection with an internal error or a protocol error. */
     REMOTE_ERROR,
-    /** Closed by {@link MuxInput.GoAway} with a code that is not normal. */
+    /** The connection was closed by {@link MuxInput.GoAway} with an error code. */
     CLOSED_HERE
 }

@@ -3,48 +3,48 @@ package dev.starling.mux;
 import java.nio.ByteBuffer;
 
 /**
- * What comes into a machine that carries many streams over one connection.
+ * An input of a stream multiplexer.
  *
- * <p>A stream is named by the number that the wire gives it, never used twice on one connection; 62 bits are enough for
- * every multiplexer there is. A buffer is lent: the machine has taken or copied all of it when {@code handle} returns.
- * Inputs that name a stream which is gone are ignored: it may have been reset while they were on their way. Nothing may
- * be handed in from inside {@code Env.out}.
+ * <p>A stream is identified by its stream id on the wire, which is never reused on a connection; 62 bits suffice for
+ * all existing multiplexers. Buffers are borrowed: the machine has consumed or copied all their data when
+ * {@code handle} returns. Inputs for a stream that no longer exists are ignored, because it may have been reset while
+ * they were queued. The machine is not reentrant, so no input may be passed from inside {@code Env.out}.
  */
 public sealed interface MuxInput {
-    /** The layers below are connected: begin. Comes once, before everything else. */
+    /** The underlying connection is established. This input comes once, before all others. */
     record Begin() implements MuxInput {}
 
-    /** Bytes from the other side, in order, cut anywhere. */
+    /** Bytes from the remote peer, in order and split at arbitrary positions. */
     record FromBelow(ByteBuffer data) implements MuxInput {}
 
-    /** The other side sends nothing more: no stream lives on. */
+    /** The remote peer sends nothing more, which ends all streams. */
     record EndBelow() implements MuxInput {}
 
     /**
-     * The layers below take so many bytes more than was said before. At first they take none.
+     * Grants credit for sending additional bytes to the layers below. The initial credit is zero.
      *
-     * @param bytes at least 0
+     * @param bytes the additional credit, at least 0
      */
     record Room(int bytes) implements MuxInput {}
 
     /**
-     * Wants a new stream; answered by {@link MuxOutput.Opened} or {@link MuxOutput.Refused}, perhaps later.
+     * Opens a stream. The result, which may come later, is {@link MuxOutput.Opened} or {@link MuxOutput.Refused}.
      *
-     * @param token names the answer; any value
+     * @param token an arbitrary value that identifies the result
      */
     record Open(long token) implements MuxInput {}
 
     /**
-     * Bytes for the other side of a stream, at most as many as {@link MuxOutput.Writable} has allowed and not yet used.
+     * Writes bytes to a stream. Their number must not exceed the unused credit from {@link MuxOutput.Writable}.
      *
-     * @param headroomBytes how many bytes of the buffer before its position may be written over, as may those that have
-     *     been sent: with {@link #HEADROOM_BYTES} large data go down where they lie, behind their frame's header
+     * @param headroomBytes the number of bytes before the buffer's position that the machine may overwrite, as it may
+     *     bytes that it has sent. With {@link #HEADROOM_BYTES}, large writes are framed in place without copying
      */
     record Write(long stream, ByteBuffer data, int headroomBytes) implements MuxInput {
-        /** What a frame's header takes. */
+        /** The size of a frame header. */
         public static final int HEADROOM_BYTES = YamuxCodec.HEADER_BYTES;
 
-        /** Checks that the headroom is there. */
+        /** Checks that the buffer has the stated headroom. */
         public Write {
             if (headroomBytes < 0 || headroomBytes > data.position()) {
                 throw new IllegalArgumentException(
@@ -52,37 +52,38 @@ public sealed interface MuxInput {
             }
         }
 
-        /** Bytes that are copied. */
+        /** Creates a write without headroom, whose bytes are copied. */
         public Write(long stream, ByteBuffer data) {
             this(stream, data, 0);
         }
     }
 
-    /** Nothing more will be written to this stream; what was written is still sent, and reading goes on. */
+    /** Half-closes a stream. Data that was already written is still sent, and reading continues. */
     record Finish(long stream) implements MuxInput {}
 
-    /** The stream is dead in both directions, at once. */
+    /** Resets a stream, which ends both directions immediately. */
     record Reset(long stream) implements MuxInput {}
 
-    /** Nobody will read this stream any more: what still comes, and what is not yet consumed, is thrown away. */
+    /** Stops reading a stream. Unconsumed data and any further data are discarded. */
     record StopReading(long stream) implements MuxInput {}
 
     /**
-     * The application has read so many bytes of what {@link MuxOutput.Data} gave it. Only this lets the other side send
-     * more, and a stream that is finished both ways is gone only when all of its bytes have been consumed.
+     * Reports that the application has read this many bytes from {@link MuxOutput.Data}. Only this input opens the
+     * receive window. A stream that is closed in both directions is released only after all its bytes have been
+     * consumed.
      */
     record Consumed(long stream, int bytes) implements MuxInput {}
 
-    /** Measures a round trip; answered by {@link MuxOutput.Pong} or {@link MuxOutput.Refused}. */
+    /** Measures the RTT. The result is {@link MuxOutput.Pong} or {@link MuxOutput.Refused}. */
     record Ping(long token) implements MuxInput {}
 
     /**
-     * No new streams from the other side. With {@link MuxCode#NORMAL} those that exist live on; the other side is told once
-     * the last has ended and all that was written has come, and {@link MuxOutput.Closed} follows. With any other code the
-     * connection is closed at once.
+     * Stops accepting new streams from the remote peer. With {@link MuxCode#NORMAL}, existing streams continue. The
+     * GoAway frame is sent once the last of them has ended and all written data has arrived, and
+     * {@link MuxOutput.Closed} follows. Any other code closes the connection immediately.
      */
     record GoAway(MuxCode code) implements MuxInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements MuxInput {}
 }

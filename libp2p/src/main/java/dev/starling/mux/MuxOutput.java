@@ -3,66 +3,73 @@ package dev.starling.mux;
 import java.nio.ByteBuffer;
 
 /**
- * What a multiplexer puts out. These are taken at once, inside {@code Env.out}: buffers are lent and are written again
- * afterwards.
+ * An output of a stream multiplexer. The driver must handle it synchronously inside {@code Env.out}, because buffers
+ * are borrowed and are reused afterwards.
  *
- * <p>The life of a stream: {@link Opened} or {@link Accepted}; then {@link Writable}, {@link Data} and {@link Finished} in
- * any order; perhaps {@link WasReset}; last {@link Gone}. After {@link Closed} nothing comes except refusals.
+ * <p>The outputs for a stream begin with {@link Opened} or {@link Accepted}. Then come {@link Writable}, {@link Data}
+ * and {@link Finished} in any order, possibly {@link WasReset}, and finally {@link Gone}. After {@link Closed}, the
+ * only outputs are refusals.
  */
 public sealed interface MuxOutput {
-    /** Bytes for the other side: never more than {@link MuxInput.Room} has allowed. */
+    /** Bytes for the remote peer. They never exceed the credit from {@link MuxInput.Room}. */
     record Down(ByteBuffer data) implements MuxOutput {}
 
-    /** The stream asked for with {@code token}. It may be used at once, though the other side may still refuse it. */
+    /**
+     * The stream requested with {@code token} is open. It may be used immediately, although the remote peer may still
+     * reject it.
+     */
     record Opened(long token, long stream) implements MuxOutput {}
 
-    /** Why a stream was not opened, or a ping not sent. */
+    /** The reason why a stream was not opened or a ping was not sent. */
     enum Refusal {
-        /** Too many streams wait to be opened. */
+        /** Too many streams are waiting to be opened. */
         TOO_MANY_WAITING,
         /** Too many pings are unanswered. */
         TOO_MANY_PINGS,
-        /** All stream numbers of this connection have been used. */
+        /** All stream ids of this connection have been used. */
         NUMBERS_EXHAUSTED,
-        /** One of the sides has gone away: no new streams. */
+        /** One side has begun a GoAway, so no new streams are allowed. */
         GONE_AWAY,
-        /** The connection is over. */
+        /** The connection is closed. */
         CLOSED
     }
 
-    /** What was asked for with {@code token} will not be. */
+    /** The request with {@code token} was refused. */
     record Refused(long token, Refusal reason) implements MuxOutput {}
 
-    /** The other side has opened a stream. */
+    /** The remote peer has opened a stream. */
     record Accepted(long stream) implements MuxOutput {}
 
-    /** Bytes from the other side of a stream, in order; to be answered with {@link MuxInput.Consumed} when read. */
+    /** Bytes received on a stream, in order. The driver sends {@link MuxInput.Consumed} once they have been read. */
     record Data(long stream, ByteBuffer data) implements MuxOutput {}
 
-    /** The other side writes nothing more to this stream. */
+    /** The remote peer has half-closed the stream (FIN). */
     record Finished(long stream) implements MuxOutput {}
 
-    /** The other side, or a rule of the protocol, has killed the stream; bytes not yet read are worthless. */
+    /** The stream was reset by the remote peer or by a protocol rule. Unread bytes should be discarded. */
     record WasReset(long stream) implements MuxOutput {}
 
-    /** {@link MuxInput.Write} takes so many bytes more than was said before, in all. */
+    /** Grants credit for this many additional bytes of {@link MuxInput.Write}. */
     record Writable(long stream, int bytes) implements MuxOutput {}
 
-    /** The stream has no state here any more; its slot is free. Comes once for each stream, unless {@link Closed} does. */
+    /**
+     * The stream's state has been released, and its slot is free. This output comes once per stream, unless
+     * {@link Closed} comes first.
+     */
     record Gone(long stream) implements MuxOutput {}
 
-    /** The other side has answered a ping. */
+    /** The remote peer has responded to a ping. */
     record Pong(long token, long rttNs) implements MuxOutput {}
 
-    /** The other side wants no new streams; those that exist live on. */
+    /** The remote peer accepts no new streams. Existing streams continue. */
     record GoneAway() implements MuxOutput {}
 
     /**
-     * The connection is over and so is every stream. The layers below can be closed once the bytes already handed down
-     * have left.
+     * The connection and all its streams have ended. The layers below can be closed once the bytes already passed down
+     * have been sent.
      *
-     * @param end why, for counters
-     * @param reason why, for people
+     * @param end the cause, for counters
+     * @param reason the cause in human-readable form
      */
     record Closed(MuxEnd end, String reason) implements MuxOutput {}
 }

@@ -5,17 +5,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Streams that have a while each to get on, all equally long: the one that began first is late first. */
+/**
+ * The deadlines of streams that share one timeout. The deadlines therefore expire in the order in which they were
+ * started.
+ */
 final class StreamDeadlines {
     private final long eachNs;
-    /** When the time of each is over; none while there are none. */
+    /** The deadline of each stream, or null while there are no deadlines. */
     private @Nullable LinkedHashMap<Long, Long> ends;
 
     StreamDeadlines(long eachNs) {
         this.eachNs = eachNs;
     }
 
-    /** The stream's time begins, unless it has begun already. */
+    /** Starts the stream's timer, unless it is already running. */
     void begin(long stream, long nowNs) {
         LinkedHashMap<Long, Long> all = ends;
         if (all == null) {
@@ -25,14 +28,14 @@ final class StreamDeadlines {
         all.putIfAbsent(stream, nowNs + eachNs);
     }
 
-    /** The stream has got on: if its time is running, it begins anew. */
+    /** Restarts the stream's timer after progress, if it is running. */
     void renew(long stream, long nowNs) {
         if (end(stream)) {
             begin(stream, nowNs);
         }
     }
 
-    /** The stream needs no time any more; whether it had any. */
+    /** Stops the stream's timer, and returns whether it was running. */
     boolean end(long stream) {
         LinkedHashMap<Long, Long> all = ends;
         if (all == null || all.remove(stream) == null) {
@@ -44,13 +47,13 @@ final class StreamDeadlines {
         return true;
     }
 
-    /** When the first is late. */
+    /** Returns the earliest deadline. */
     long firstNs() {
         Map.Entry<Long, Long> first = ends == null ? null : ends.firstEntry();
         return first == null ? Env.NEVER : first.getValue();
     }
 
-    /** The first of those that are late, or null. */
+    /** Returns the first stream whose deadline has passed, or null. */
     @Nullable
     Long overdue(long nowNs) {
         Map.Entry<Long, Long> first = ends == null ? null : ends.firstEntry();

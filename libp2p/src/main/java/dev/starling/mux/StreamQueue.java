@@ -4,7 +4,10 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Streams in a row, each at most once. Takes memory only while there are any: most connections are quiet. */
+/**
+ * A FIFO queue that contains each stream at most once. It allocates memory only while it is not empty, because most
+ * connections are idle.
+ */
 final class StreamQueue {
     private @Nullable SequencedSet<YamuxStream> streams;
 
@@ -23,7 +26,7 @@ final class StreamQueue {
         return present;
     }
 
-    /** At the end, where it is not there yet. */
+    /** Appends the stream, unless it is already queued. */
     void add(YamuxStream stream) {
         some().add(stream);
     }
@@ -33,14 +36,14 @@ final class StreamQueue {
     }
 
     /**
-     * The first of some.
+     * Removes and returns the first stream.
      *
-     * @throws IllegalStateException when there is none
+     * @throws IllegalStateException if the queue is empty
      */
     YamuxStream removeFirst() {
         SequencedSet<YamuxStream> present = streams;
         if (present == null) {
-            throw new IllegalStateException("no stream waits");
+            throw new IllegalStateException("the stream queue is empty");
         }
         YamuxStream first = present.removeFirst();
         letGo(present);

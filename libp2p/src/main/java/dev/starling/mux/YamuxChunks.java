@@ -3,13 +3,13 @@ package dev.starling.mux;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Pieces of memory for send buffers, used again and again within one connection. */
+/** A pool of fixed-size chunks for the send buffers of one connection. */
 final class YamuxChunks {
     static final int BYTES = 4096;
 
     private static final int SPARE_MAX = 64;
 
-    /** None before the first that is given back. */
+    /** The free chunks, or null until the first one is released. */
     private @Nullable ArrayDeque<byte[]> spare;
 
     byte[] take() {

@@ -2,23 +2,26 @@ package dev.starling.mux;
 
 import java.nio.ByteBuffer;
 
-/** The 12 bytes of a yamux header (spec, Framing): version, type, flags, stream id, length; big-endian. */
+/**
+ * Encodes and decodes the 12-byte yamux header (spec, Framing): version, type, flags, stream id and length, in
+ * big-endian order.
+ */
 final class YamuxCodec {
     static final int HEADER_BYTES = 12;
 
-    /** The window both sides assume for a new stream (spec, Flow Control). */
+    /** The initial window that both sides assume for a new stream (spec, Flow Control). */
     static final int FIRST_WINDOW = 256 << 10;
 
     /**
-     * What we use of the window that a new stream begins with: nim-libp2p up to 2.2.1 has no more than this, and ends the
-     * connection beyond it.
+     * The part of the initial window that we use. nim-libp2p up to 2.2.1 accepts only this much, and closes the
+     * connection if it receives more.
      */
     static final int FIRST_CREDIT = 256_000;
 
-    /** What is never used of a window. */
+    /** The part of a send window that we never use. */
     static final int UNUSED_CREDIT = FIRST_WINDOW - FIRST_CREDIT;
 
-    /** Length and windows are unsigned 32 bits. */
+    /** The maximum of lengths and windows, which are unsigned 32-bit numbers. */
     static final long UINT32_MAX = 0xFFFF_FFFFL;
 
     static final int VERSION = 0;
@@ -35,7 +38,7 @@ final class YamuxCodec {
 
     private YamuxCodec() {}
 
-    /** Reads a header; {@code in} has at least {@link #HEADER_BYTES}. Every 12 bytes are a header. */
+    /** Reads a header. {@code in} must have at least {@link #HEADER_BYTES} remaining. The fields are not validated. */
     static YamuxFrame read(ByteBuffer in) {
         int at = in.position();
         in.position(at + HEADER_BYTES);
@@ -47,7 +50,7 @@ final class YamuxCodec {
                 unsigned(in, at + 8, 4));
     }
 
-    /** Big-endian whatever the order of {@code in}, which belongs to somebody else. */
+    /** Reads a big-endian number regardless of the byte order of {@code in}, which belongs to the caller. */
     private static long unsigned(ByteBuffer in, int at, int bytes) {
         long value = 0;
         for (int i = 0; i < bytes; i++) {
@@ -56,7 +59,7 @@ final class YamuxCodec {
         return value;
     }
 
-    /** Writes a header; {@code out} is big-endian and has room for it. */
+    /** Writes a header. {@code out} must be big-endian and have room for it. */
     static void put(ByteBuffer out, int type, int flags, long stream, long length) {
         out.put((byte) VERSION).put((byte) type).putShort((short) flags);
         out.putInt((int) stream).putInt((int) length);

@@ -1,17 +1,18 @@
 package dev.starling.mux;
 
 /**
- * Every number of yamux. Sizes in bytes, times in nanoseconds. "Spec" is {@code yamux/README.md} of libp2p/specs.
+ * The configuration of yamux. Sizes are in bytes and times in nanoseconds. "Spec" refers to {@code yamux/README.md} in
+ * libp2p/specs.
  *
- * @param windows what the remote side may send
- * @param sending what we send
- * @param streams how many streams
- * @param pings liveness and round-trip time
+ * @param windows the receive windows
+ * @param sending the frame sizes and send buffers
+ * @param streams the limits on the number of streams
+ * @param pings the keep-alive and RTT measurement
  */
 public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pings pings) {
     private static final long SECOND = 1_000_000_000L;
 
-    /** As the specification says where it speaks, otherwise as go-yamux does where that is sound. */
+    /** The values from the specification. Where it has none, go-yamux's values are used if they are sound. */
     public static final YamuxConfig DEFAULT =
             new YamuxConfig(Windows.DEFAULT, Sending.DEFAULT, Streams.DEFAULT, Pings.DEFAULT);
 
@@ -32,15 +33,16 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
     }
 
     /**
-     * What the remote side may send before the application reads.
+     * The receive windows, which limit what the remote peer may send before the application reads.
      *
-     * @param bytesMax the largest window of a stream, 16 MiB as in go and js; the first is always {@link
-     *     #FIRST_BYTES}
-     * @param totalBytesMax a window grows only while those of all streams together stay below this
-     * @param growWithinRtts a window doubles when the grant before is less than so many round trips old, 4 as in go and js
+     * @param bytesMax the maximum window of a stream; 16 MiB as in go-libp2p and js-libp2p. The initial window is
+     *     always {@link #FIRST_BYTES}
+     * @param totalBytesMax a window grows only while the sum of all windows stays within this limit
+     * @param growWithinRtts a window doubles if the previous window update is less than this many RTTs old; 4 as in
+     *     go-libp2p and js-libp2p
      */
     public record Windows(int bytesMax, long totalBytesMax, int growWithinRtts) {
-        /** The window that both sides assume of a new stream, 256 KiB (spec, Flow Control). */
+        /** The initial window that both sides assume for a new stream, 256 KiB (spec, Flow Control). */
         public static final int FIRST_BYTES = YamuxCodec.FIRST_WINDOW;
 
         static final Windows DEFAULT = new Windows(16 << 20, 64 << 20, 4);
@@ -48,25 +50,29 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
         /** Checks the bounds. */
         public Windows {
             if (bytesMax < YamuxCodec.FIRST_WINDOW || growWithinRtts < 0) {
-                throw new IllegalArgumentException("windows begin with 262144 bytes: " + bytesMax);
+                throw new IllegalArgumentException(
+                        "the maximum window must be at least 262144 bytes and growWithinRtts must not be negative, but they are "
+                                + bytesMax + " and " + growWithinRtts);
             }
         }
 
-        /** Windows that stay as they begin. */
+        /** Returns a configuration whose windows never grow. */
         public static Windows fixed() {
             return new Windows(YamuxCodec.FIRST_WINDOW, DEFAULT.totalBytesMax, DEFAULT.growWithinRtts);
         }
     }
 
     /**
-     * What we send.
+     * The frame sizes and send buffers.
      *
-     * @param frameBytesMax the largest frame with its header; 65,519 and the 16 of the cipher are one Noise message
-     * @param turnBytes body of a frame while other streams wait for their turn
-     * @param bufferBytes what a stream keeps of what was written and cannot be sent yet
-     * @param lowBufferBytes the same for streams opened while the buffers of all might exceed {@code totalBytesMax}
-     * @param totalBytesMax see {@code lowBufferBytes}
-     * @param resetsMax resets that may wait for room
+     * @param frameBytesMax the maximum size of a frame including its header; 65,519 bytes and the 16-byte AEAD tag fill
+     *     one Noise message
+     * @param turnBytes the maximum body size of a frame while other streams are waiting to send
+     * @param bufferBytes the size of a stream's buffer for written data that cannot be sent yet
+     * @param lowBufferBytes the buffer size of streams that are opened when full-size buffers would exceed
+     *     {@code totalBytesMax}
+     * @param totalBytesMax the total buffer size above which new streams get small buffers
+     * @param resetsMax the maximum number of queued resets
      */
     public record Sending(
             int frameBytesMax, int turnBytes, int bufferBytes, int lowBufferBytes, long totalBytesMax, int resetsMax) {
@@ -79,52 +85,54 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
                     || lowBufferBytes < 1
                     || bufferBytes < lowBufferBytes
                     || resetsMax < 1) {
-                throw new IllegalArgumentException("too small to send anything");
+                throw new IllegalArgumentException(
+                        "invalid yamux send limits: they must satisfy frameBytesMax > 24, turnBytes >= 1, 1 <= lowBufferBytes <= bufferBytes and resetsMax >= 1");
             }
         }
 
-        /** The same with other buffers for what is written. */
+        /** Returns a copy with the given send buffer sizes. */
         public Sending buffers(int bytes, int lowBytes, long totalBytes) {
             return new Sending(frameBytesMax, turnBytes, bytes, lowBytes, totalBytes, resetsMax);
         }
     }
 
     /**
-     * How many streams.
+     * The limits on the number of streams.
      *
-     * @param inboundMax open streams that the remote side has opened; further ones are reset
-     * @param outboundMax open streams of ours, as many as the other side accepts by default here and in go; rust ends a
-     *     connection with more than 512 of both sides; further ones wait
-     * @param unackedMax streams of ours that the remote side has not acknowledged, 256 (spec, ACK backlog); further ones
+     * @param inboundMax the maximum number of open inbound streams; further ones are reset
+     * @param outboundMax the maximum number of open outbound streams; further ones wait. The default is what Starling
+     *     and go-libp2p accept by default. rust-libp2p closes a connection that has more than 512 streams in total
+     * @param unackedMax the maximum number of unacknowledged outbound streams, 256 (spec, ACK backlog); further ones
      *     wait
-     * @param waitingMax how many may wait to be opened
-     * @param lingerNs how long a stream that we neither write nor read any more may take to end before it is reset, from when
-     *     the other side last took something of it
+     * @param waitingMax the maximum number of streams that wait to be opened
+     * @param lingerNs the time after which a stream that is locally closed in both directions is reset, counted from
+     *     the last time that the remote peer accepted data
      */
     public record Streams(int inboundMax, int outboundMax, int unackedMax, int waitingMax, long lingerNs) {
         static final Streams DEFAULT = new Streams(256, 256, 256, 4096, 60 * SECOND);
 
-        /** The same with another number of inbound streams. */
+        /** Returns a copy with the given limit on inbound streams. */
         public Streams inboundMax(int value) {
             return new Streams(value, outboundMax, unackedMax, waitingMax, lingerNs);
         }
 
-        /** The same with another number of outbound streams. */
+        /** Returns a copy with the given limit on outbound streams. */
         public Streams outboundMax(int value) {
             return new Streams(inboundMax, value, unackedMax, waitingMax, lingerNs);
         }
     }
 
     /**
-     * Liveness and round-trip time.
+     * The keep-alive and RTT measurement.
      *
-     * @param periodNs time between our pings, 30 s as in go and js; the first goes out at once
-     * @param answerNs after so long without an answer, and without anything else coming in, the connection is dead: 10 s
-     *     as in go
-     * @param unansweredMax pings under way
-     * @param pongsMax answers of ours that may wait for room
-     * @param pongsPerSecond pings that we answer
-     * @param pongsBurst pings that we answer at once
+     * @param periodNs the interval between our pings; 30 s as in go-libp2p and js-libp2p. The first ping is sent
+     *     immediately
+     * @param answerNs the time without a response or any other input after which the connection counts as dead; 10 s as
+     *     in go-libp2p
+     * @param unansweredMax the maximum number of our pings in flight
+     * @param pongsMax the maximum number of queued ping responses
+     * @param pongsPerSecond the rate limit for responding to pings
+     * @param pongsBurst the burst size of that rate limit
      */
     public record Pings(
             long periodNs, long answerNs, int unansweredMax, int pongsMax, int pongsPerSecond, int pongsBurst) {

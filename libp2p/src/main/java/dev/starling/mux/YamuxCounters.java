@@ -1,10 +1,10 @@
 package dev.starling.mux;
 
-/** How often what was refused. */
+/** Counts the rejected frames of one connection by reason. */
 final class YamuxCounters {
     private static final long[] NONE = {};
 
-    /** None while nothing was refused, as on most connections. */
+    /** The array stays empty until the first rejection, which never happens on most connections. */
     private long[] counts = NONE;
 
     void count(YamuxRejection rejection) {

@@ -1,13 +1,13 @@
 package dev.starling.mux;
 
 /**
- * The header of a frame, as it is on the wire: nothing has been checked.
+ * The header of a yamux frame as it was received, without validation.
  *
- * @param version 0…255
- * @param type 0…255, see {@link YamuxCodec}
- * @param flags 0…65,535
- * @param stream unsigned 32 bits
- * @param length unsigned 32 bits; what it means depends on the type
+ * @param version 0 to 255
+ * @param type 0 to 255; see {@link YamuxCodec}
+ * @param flags 0 to 65,535
+ * @param stream the stream id, an unsigned 32-bit number
+ * @param length an unsigned 32-bit number whose meaning depends on the type
  */
 record YamuxFrame(int version, int type, int flags, long stream, long length) {
     boolean has(int flag) {

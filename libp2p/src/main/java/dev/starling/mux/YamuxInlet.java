@@ -3,22 +3,22 @@ package dev.starling.mux;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the bytes of the remote side into headers and pieces of bodies; keeps at most an unfinished header. */
+/** Splits the received bytes into frame headers and body fragments. It buffers at most one incomplete header. */
 final class YamuxInlet {
-    /** Takes what was cut. */
+    /** The callbacks for the decoded parts. */
     interface Frames {
-        /** A header; for Data its body follows. Returns why the connection cannot go on, or null. */
+        /** Handles a header, which for a Data frame is followed by its body. Returns a fatal rejection, or null. */
         @Nullable
         YamuxRejection header(YamuxFrame frame);
 
-        /** A piece of the body of the Data frame whose header came last; {@code last} if it is complete now. */
+        /** Handles a fragment of the current Data frame's body. {@code last} is true for the final fragment. */
         void body(ByteBuffer piece, boolean last);
     }
 
     private final ByteBuffer header = ByteBuffer.allocate(YamuxCodec.HEADER_BYTES);
     private long bodyLeft;
 
-    /** Takes all of {@code data}, or the part before the frame that is refused, and returns why. */
+    /** Consumes all of {@code data} and returns null, or stops at a rejected frame and returns the rejection. */
     @Nullable
     YamuxRejection feed(ByteBuffer data, Frames frames) {
         while (data.hasRemaining()) {

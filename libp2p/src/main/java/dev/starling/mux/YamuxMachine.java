@@ -6,16 +6,16 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * yamux, {@code /yamux/1.0.0}: many streams over one connection, each with flow control of its own. See {@code
- * docs/protocol/yamux.md}.
+ * The yamux multiplexer ({@code /yamux/1.0.0}), which carries many streams over one connection, each with its own flow
+ * control. See {@code docs/protocol/yamux.md}.
  *
- * <p>The layers below must let {@link MuxInput.Room} grow to at least 32 bytes when nothing is on its way, or nothing
- * ever leaves: a header, a byte, and the 12 bytes kept for a last GoAway.
+ * <p>The layers below must let {@link MuxInput.Room} grow to at least 32 bytes when no data is in flight, or nothing is
+ * ever sent. This covers a header, a byte of data and the 12 bytes reserved for a final GoAway.
  */
 public final class YamuxMachine implements Multiplexer {
-    /** Memory for what windows promise beyond the one that each stream begins with. */
+    /** A memory budget for growing receive windows beyond their initial size. */
     public interface Growth {
-        /** Whatever is asked for. */
+        /** A budget that grants every request. */
         Growth UNLIMITED = new Growth() {
             @Override
             public boolean take(long stream, int bytes) {
@@ -27,14 +27,14 @@ public final class YamuxMachine implements Multiplexer {
         };
 
         /**
-         * Asked each time a window may double.
+         * Reserves memory before a window doubles.
          *
-         * @param bytes how much more the remote side may then send before it is read
-         * @return false if there is not so much more; the window stays as it is
+         * @param bytes the increase of the window
+         * @return false if the memory is not available, in which case the window does not grow
          */
         boolean take(long stream, int bytes);
 
-        /** A stream that has taken some is over. */
+        /** Releases the memory of a stream that has ended. */
         void giveBack(long stream);
     }
 
@@ -46,11 +46,14 @@ public final class YamuxMachine implements Multiplexer {
     private final YamuxPings pings;
     private final YamuxOutlet outlet;
     private final YamuxReceiver receiver;
-    /** Tokens of streams to open, oldest first; null while there are none. */
+    /** The tokens of the streams that wait to be opened, oldest first, or null while no stream waits. */
     private @Nullable ArrayDeque<Long> waiting;
 
     private boolean goingAway;
-    /** When the connection ends although the other side has not ended its half of a stream that nobody uses here. */
+    /**
+     * The time at which a graceful shutdown stops waiting for the remote peer to close its half of the abandoned
+     * streams.
+     */
     private long farewellNs = Env.NEVER;
 
     private boolean farewellOver;
@@ -58,18 +61,18 @@ public final class YamuxMachine implements Multiplexer {
     private boolean closed;
 
     /**
-     * A connection that has not begun.
+     * Creates a multiplexer that has not begun yet.
      *
-     * @param dialer whether this side opened the connection: its streams have odd numbers
+     * @param dialer whether this side dialed the connection, in which case its streams have odd ids
      */
     public YamuxMachine(boolean dialer, YamuxConfig config) {
         this(dialer, config, Growth.UNLIMITED);
     }
 
     /**
-     * The same with windows that grow only while there is memory for what they promise.
+     * Creates a multiplexer whose windows grow only within a memory budget.
      *
-     * @param growth lent by whoever drives the machine; all is given back by the end
+     * @param growth the driver's budget; all reservations are released by the time the connection ends
      */
     public YamuxMachine(boolean dialer, YamuxConfig config, Growth growth) {
         this.config = config;
@@ -84,22 +87,22 @@ public final class YamuxMachine implements Multiplexer {
         return receiver.remoteCode() == MuxCode.NORMAL;
     }
 
-    /** How often something was refused for this reason. */
+    /** Returns the number of rejections for the given reason. */
     public long rejected(YamuxRejection rejection) {
         return counters.of(rejection);
     }
 
-    /** Streams that have state here. */
+    /** Returns the number of streams that have local state. */
     public int streams() {
         return streams.size();
     }
 
-    /** Those of {@link #streams} that the other side opened. */
+    /** Returns how many of the {@link #streams} were opened by the remote peer. */
     public int inboundStreams() {
         return streams.inbound();
     }
 
-    /** The receive windows of all streams, bytes: what the application may be made to hold. */
+    /** Returns the sum of all receive windows in bytes, which is the most that the application may have to buffer. */
     public long windowBytes() {
         return streams.windowBytes();
     }
@@ -129,12 +132,12 @@ public final class YamuxMachine implements Multiplexer {
         return resetCode == 0 ? receiver.resetCode() : resetCode;
     }
 
-    /** The smoothed round trip in nanoseconds, or −1 while unknown. */
+    /** Returns the smoothed RTT in nanoseconds, or −1 while it is unknown. */
     public long rttNs() {
         return pings.rttNs();
     }
 
-    /** {@inheritDoc} Throws only if the application breaks the rules of {@link MuxInput}. */
+    /** {@inheritDoc} This method throws only if the application violates the rules of {@link MuxInput}. */
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         if (closed) {
@@ -167,10 +170,10 @@ public final class YamuxMachine implements Multiplexer {
     }
 
     /**
-     * Says goodbye once all that was written has come. GoAway(0) ends every stream at once for go, rust and js, even those
-     * whose last bytes are behind it or not yet read; and a socket that is closed while the other side still sends throws
-     * away what has not left it. A side that has got the end of a stream keeps what it has not read; it is given a moment to
-     * end its half.
+     * Sends the final GoAway once all written data has arrived. It must not be sent earlier, because go-libp2p,
+     * rust-libp2p and js-libp2p end all streams on GoAway(0), even those with data in flight or unread. Also, closing a
+     * socket while the remote peer still sends discards the socket's unsent data. A peer that has received a stream's
+     * FIN retains its unread data, and gets a short grace period to close its half.
      */
     private void leave(Env<? super MuxOutput> env) {
         if (receiver.remoteCode() == null && !outlet.arrived(env.nowNs())) {
@@ -182,7 +185,7 @@ public final class YamuxMachine implements Multiplexer {
             return;
         }
         outlet.fail(MuxCode.NORMAL, env);
-        close(MuxEnd.NORMAL, "no stream is left after going away", env);
+        close(MuxEnd.NORMAL, "the connection was closed gracefully after its last stream", env);
     }
 
     @Override
@@ -195,7 +198,7 @@ public final class YamuxMachine implements Multiplexer {
         return closed ? Env.NEVER : Math.min(farewellNs, Math.min(pings.deadlineNs(), streams.patienceEndNs()));
     }
 
-    /** Buffers are still taken, and who waits for an answer still gets one. */
+    /** Handles input after the connection has closed. Buffers are still consumed, and requests still get a refusal. */
     private static void afterEnd(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.FromBelow below -> drop(below.data());
@@ -222,7 +225,7 @@ public final class YamuxMachine implements Multiplexer {
         }
         MuxCode code = receiver.remoteCode();
         if (code != null && code != MuxCode.NORMAL) {
-            close(MuxEnd.REMOTE_ERROR, "the other side went away with " + receiver.remoteReason(), env);
+            close(MuxEnd.REMOTE_ERROR, "the remote peer closed the connection with " + receiver.remoteReason(), env);
         } else if (code != null) {
             refuseWaiting(MuxOutput.Refusal.GONE_AWAY, env);
         }
@@ -231,12 +234,12 @@ public final class YamuxMachine implements Multiplexer {
     private void endBelow(Env<? super MuxOutput> env) {
         boolean announced = goingAway || receiver.remoteCode() != null;
         MuxEnd end = announced && streams.size() == 0 ? MuxEnd.NORMAL : MuxEnd.ENDED_BELOW;
-        close(end, "the connection ended with " + streams.size() + " streams", env);
+        close(end, "the connection ended with " + streams.size() + " streams open", env);
     }
 
     private void room(int bytes, Env<? super MuxOutput> env) {
         if (bytes < 0) {
-            throw new IllegalArgumentException("room cannot be taken back: " + bytes);
+            throw new IllegalArgumentException("the send credit must not be negative: " + bytes);
         }
         outlet.addRoom(bytes);
         pings.moved(env.nowNs());
@@ -296,9 +299,9 @@ public final class YamuxMachine implements Multiplexer {
         if (stream.finishing || data.remaining() > stream.writable) {
             throw new IllegalArgumentException(
                     stream.finishing
-                            ? "written after the end: stream " + id
-                            : data.remaining() + " bytes written where " + stream.writable + " are taken: stream "
-                                    + id);
+                            ? "cannot write after closing stream " + id
+                            : data.remaining() + " bytes were written, but the credit is " + stream.writable
+                                    + " on stream " + id);
         }
         outlet.write(stream, data, write.headroomBytes(), env);
     }
@@ -315,12 +318,15 @@ public final class YamuxMachine implements Multiplexer {
         if (stream == null) {
             return;
         }
-        // A stream of ours that the other side has never heard of dies in silence.
+        // An outbound stream whose SYN has not been sent needs no RST.
         boolean unheardOf = stream.ours && stream.openingDue;
         if (!unheardOf && !outlet.reset(stream.id, env)) {
             counters.count(YamuxRejection.CONTROL_FLOOD);
             outlet.fail(MuxCode.PROTOCOL_ERROR, env);
-            close(MuxEnd.PROTOCOL_ERROR, "more resets than the other side reads", env);
+            close(
+                    MuxEnd.PROTOCOL_ERROR,
+                    "too many stream resets are queued, because the remote peer is not reading",
+                    env);
             return;
         }
         outlet.remove(stream, env);
@@ -354,7 +360,7 @@ public final class YamuxMachine implements Multiplexer {
         }
         if (bytes < 0 || bytes > stream.window.unread()) {
             throw new IllegalArgumentException(
-                    bytes + " bytes consumed of " + stream.window.unread() + ": stream " + id);
+                    bytes + " bytes were consumed, but " + stream.window.unread() + " are unread on stream " + id);
         }
         stream.window.consume(bytes);
         if (stream.done()) {
@@ -374,7 +380,7 @@ public final class YamuxMachine implements Multiplexer {
         refuseWaiting(MuxOutput.Refusal.GONE_AWAY, env);
         if (code != MuxCode.NORMAL) {
             outlet.fail(code, env);
-            close(MuxEnd.CLOSED_HERE, "gone away with " + code, env);
+            close(MuxEnd.CLOSED_HERE, "the connection was closed locally with " + code, env);
         } else if (!goingAway) {
             goingAway = true;
             receiver.refuseStreams();
@@ -384,7 +390,7 @@ public final class YamuxMachine implements Multiplexer {
     private void tick(Env<? super MuxOutput> env) {
         if (env.nowNs() >= pings.deadNs()) {
             outlet.fail(MuxCode.INTERNAL_ERROR, env);
-            close(MuxEnd.TIMEOUT, "a ping was not answered and nothing else came", env);
+            close(MuxEnd.TIMEOUT, "the remote peer did not respond to a keep-alive ping", env);
             return;
         }
         if (env.nowNs() >= farewellNs) {

@@ -3,30 +3,34 @@ package dev.starling.mux;
 import java.util.Arrays;
 
 /**
- * Which numbers the remote side has used for its streams, so that none names a second one: whoever still acts on the
- * first, be it the application or a negotiation, would act on the second. Numbers may overtake each other, as go-yamux
- * takes them before it has its turn to send; so the latest are remembered one by one, and those before count as used.
+ * Tracks the stream ids that the remote peer has used, so that no id is reused. Otherwise the application or a
+ * negotiation that still holds the old stream would act on the new one.
+ *
+ * <p>Ids may arrive out of order, because go-yamux allocates them before it sends the SYN. The most recent ids are
+ * therefore tracked individually in a sliding window, and older ones count as used.
  */
 final class YamuxNumbers {
-    /** How many numbers below the highest are told apart. */
+    /** The size of the sliding window below the highest id. */
     static final int REMEMBERED = 1024;
 
     enum Verdict {
         NEW,
         USED,
-        /** Too far behind the highest to know. */
+        /** The id is too far below the highest one to be tracked. */
         FORGOTTEN
     }
 
     private static final int WORDS = REMEMBERED / Long.SIZE;
 
-    /** The bits of the first numbers, then all: few connections have many streams. */
+    /**
+     * The bitmap of used ids. It starts with one word and grows on demand, because few connections have many streams.
+     */
     private long[] used = new long[1];
 
-    /** The highest number so far, halved: all numbers of a side are odd, or all even. */
+    /** The highest id so far, divided by two because one side's ids are all odd or all even. */
     private long highest = -1;
 
-    /** Judges {@code id}, and takes it if it is new. */
+    /** Classifies {@code id}, and marks it as used if it is new. */
     Verdict take(long id) {
         long index = id >>> 1;
         if (index <= highest - REMEMBERED) {
@@ -38,7 +42,7 @@ final class YamuxNumbers {
         if (index >= Long.SIZE && used.length < WORDS) {
             used = Arrays.copyOf(used, WORDS);
         }
-        // What lay here was the number 1024 before.
+        // Clear the reused bits, which belonged to the ids 1024 positions earlier.
         for (long passed = Math.max(highest + 1, index - REMEMBERED + 1); passed < index; passed++) {
             used[word(passed)] &= ~bit(passed);
         }

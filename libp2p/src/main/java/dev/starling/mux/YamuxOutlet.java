@@ -6,22 +6,24 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All frames to the remote side: first answers and pings, then resets, then what opens streams and grants credit, then data
- * in turns. Control frames are not queued but read off the state they tell of, so that they cannot pile up; resets of
- * streams that have no state any more are queued up to a limit.
+ * Sends all yamux frames in order of priority: ping responses and pings, resets, stream openings and window updates,
+ * and finally data in round-robin order.
+ *
+ * <p>Control frames are derived from the current state instead of being queued, so they cannot pile up. Only resets are
+ * queued, up to a limit, because their streams no longer have state.
  */
 final class YamuxOutlet {
-    /** Room that is kept for the GoAway of an error. */
+    /** The send credit reserved for a final GoAway. */
     private static final int RESERVE = YamuxCodec.HEADER_BYTES;
-    /** The least room that is made. */
+    /** The minimum size of the scratch buffer. */
     private static final int SMALL_BYTES = 256;
-    /** A smaller buffer is not kept between two outputs. */
+    /** The scratch buffer is retained between outputs only if it is larger than this. */
     private static final int KEPT_BYTES_MIN = 4096;
-    /** After so many portions that were small, a large buffer is let go. */
+    /** The number of consecutive small outputs after which a large scratch buffer is released. */
     private static final int SMALL_IN_TURN = 8;
-    /** A full scratch buffer is handed down rather than cut a piece of data smaller than this. */
+    /** A nearly full scratch buffer is flushed rather than filled with a fragment smaller than this. */
     private static final int PIECE_MIN = 1024;
-    /** Less data is copied to the scratch buffer, so that frames which are small share a message of the layer below. */
+    /** Smaller writes are copied to the scratch buffer, so that small frames share one message of the layer below. */
     private static final int IN_PLACE_BYTES_MIN = 16 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -29,7 +31,7 @@ final class YamuxOutlet {
     private final YamuxConfig.Sending config;
     private final YamuxStreams streams;
     private final YamuxPings pings;
-    /** Where frames are put together; none when nothing is, and a large one only while there is much to send. */
+    /** The buffer in which frames are assembled. It is empty when idle, and large only while there is much to send. */
     private ByteBuffer scratch = NOTHING;
 
     private int smallInTurn;
@@ -37,7 +39,9 @@ final class YamuxOutlet {
     private final StreamQueue ready = new StreamQueue();
     private @Nullable ArrayDeque<Long> resets;
     private long room;
-    /** Of streams, ends included: what the other side must have got before the connection may end. */
+    /**
+     * The stream bytes sent, with one for each FIN. The remote peer must have received them before a graceful close.
+     */
     private long sentBytes;
 
     YamuxOutlet(YamuxConfig.Sending config, YamuxStreams streams, YamuxPings pings) {
@@ -50,12 +54,12 @@ final class YamuxOutlet {
         room = Math.min(room + bytes, Long.MAX_VALUE >> 1);
     }
 
-    /** Whether nothing waits to be sent. */
+    /** Returns whether nothing is waiting to be sent. */
     boolean isIdle() {
         return control.isEmpty() && ready.isEmpty() && resets == null && !pings.answerDue();
     }
 
-    /** Looks what {@code stream} has to send now. */
+    /** Queues {@code stream} if it has a control frame or data to send. */
     void update(YamuxStream stream) {
         if (stream.controlDue()) {
             control.add(stream);
@@ -65,7 +69,7 @@ final class YamuxOutlet {
         }
     }
 
-    /** Queues a reset; false if too many wait and none can be sent. */
+    /** Queues a reset. Returns false if the queue is full and cannot be flushed. */
     boolean reset(long id, Env<? super MuxOutput> env) {
         if (resetsFull()) {
             flushControl(env);
@@ -94,12 +98,15 @@ final class YamuxOutlet {
         return sentBytes - pings.arrivedBytes();
     }
 
-    /** Whether the other side has got all that streams have sent; if that is not known, it is asked. */
+    /**
+     * Returns whether the remote peer has received all stream data. If that is not yet known, it queues a ping to find
+     * out.
+     */
     boolean arrived(long nowNs) {
         return pings.arrived(sentBytes, nowNs);
     }
 
-    /** The stream has no state any more. */
+    /** Releases the stream's state. */
     void remove(YamuxStream stream, Env<? super MuxOutput> env) {
         control.remove(stream);
         ready.remove(stream);
@@ -107,7 +114,7 @@ final class YamuxOutlet {
         env.out(new MuxOutput.Gone(stream.id));
     }
 
-    /** Sends what may be sent of {@code data} at once, and keeps the rest. */
+    /** Sends as much of {@code data} as possible immediately, and buffers the rest. */
     void write(YamuxStream stream, ByteBuffer data, int headroomBytes, Env<? super MuxOutput> env) {
         stream.writable -= data.remaining();
         if (stream.buffer.isEmpty()) {
@@ -124,7 +131,7 @@ final class YamuxOutlet {
         tellWritable(stream, env);
     }
 
-    /** Sends what may be sent, as one output if it fits. */
+    /** Sends everything that may be sent, as one output if it fits. */
     void flush(Env<? super MuxOutput> env) {
         if (flushControl(env)) {
             flushData(env);
@@ -132,7 +139,7 @@ final class YamuxOutlet {
         emit(env);
     }
 
-    /** Answers are not to wait for the end of a large input: sends them when too many are there. */
+    /** Flushes the ping responses if their queue is full, so that they do not wait for the end of a large input. */
     void makeRoomForAnswers(Env<? super MuxOutput> env) {
         if (pings.answersFull()) {
             flushControl(env);
@@ -143,7 +150,7 @@ final class YamuxOutlet {
         return room;
     }
 
-    /** The last frame of all, for which there is room if there has ever been any. */
+    /** Sends the final GoAway. The reserve guarantees credit for it if there has ever been any. */
     void fail(MuxCode code, Env<? super MuxOutput> env) {
         if (scratch.remaining() < YamuxCodec.HEADER_BYTES) {
             emit(env);
@@ -155,14 +162,14 @@ final class YamuxOutlet {
         emit(env);
     }
 
-    /** The connection is over. */
+    /** Drops all queued frames after the connection has ended. */
     void clear() {
         control.clear();
         ready.clear();
         resets = null;
     }
 
-    /** Sends all that is not data; false if the room is used up before. */
+    /** Sends all control frames. Returns false if the send credit is exhausted. */
     private boolean flushControl(Env<? super MuxOutput> env) {
         while (pings.answerDue() && fits(env)) {
             put(YamuxCodec.PING, YamuxCodec.ACK, 0, pings.takeAnswer());
@@ -219,7 +226,10 @@ final class YamuxOutlet {
         }
     }
 
-    /** A FIN of its own: go-yamux acts on flags before it has read the body, and could lose the end of the data. */
+    /**
+     * Sends a FIN in a separate frame. go-yamux handles flags before it reads the body, and could lose the last data
+     * otherwise.
+     */
     private boolean putFin(YamuxStream stream, Env<? super MuxOutput> env) {
         if (!fits(env)) {
             return false;
@@ -235,7 +245,10 @@ final class YamuxOutlet {
         return true;
     }
 
-    /** One Data frame of at most {@code most} bytes from {@code direct}, or from the buffer; false if none can be sent. */
+    /**
+     * Sends one Data frame of at most {@code maxBytes} from {@code direct}, or from the stream's buffer if that is
+     * null. Returns false if nothing can be sent.
+     */
     private boolean putData(YamuxStream stream, @Nullable ByteBuffer direct, int most, Env<? super MuxOutput> env) {
         int wanted = (int)
                 Math.min(Math.min(most, stream.credit()), direct == null ? stream.buffer.size() : direct.remaining());
@@ -268,8 +281,8 @@ final class YamuxOutlet {
     }
 
     /**
-     * One large Data frame from where its body lies, its header before it, instead of what was there; false when it would
-     * be too small to be worth a piece of its own.
+     * Sends one large Data frame without copying, by writing its header over the bytes before the body. Returns false
+     * if the frame would be too small to justify a separate output.
      */
     private boolean putInPlace(YamuxStream stream, ByteBuffer data, Env<? super MuxOutput> env) {
         long most = Math.min(config.frameBytesMax(), room - RESERVE) - YamuxCodec.HEADER_BYTES;
@@ -298,7 +311,7 @@ final class YamuxOutlet {
         }
     }
 
-    /** Whether one more header may be put. */
+    /** Returns whether one more header can be written. */
     private boolean fits(Env<? super MuxOutput> env) {
         widenFor(YamuxCodec.HEADER_BYTES);
         if (scratch.remaining() < YamuxCodec.HEADER_BYTES) {
@@ -308,7 +321,10 @@ final class YamuxOutlet {
         return room - RESERVE >= YamuxCodec.HEADER_BYTES;
     }
 
-    /** As far as needed and no further: a connection that goes idle after a message keeps room for such a message. */
+    /**
+     * Grows the scratch buffer only as far as needed, so that a connection that goes idle after one message holds
+     * little memory.
+     */
     private void widenFor(int bytes) {
         int needed = scratch.position() + bytes;
         if (needed > scratch.capacity() && scratch.capacity() < config.frameBytesMax()) {
@@ -328,7 +344,7 @@ final class YamuxOutlet {
             scratch.flip();
             smallInTurn = scratch.remaining() <= SMALL_BYTES ? smallInTurn + 1 : 0;
             env.out(new MuxOutput.Down(scratch));
-            // An idle connection keeps no room for what it does not send.
+            // An idle connection releases its scratch buffer.
             boolean kept = scratch.capacity() > KEPT_BYTES_MIN && smallInTurn < SMALL_IN_TURN;
             scratch = kept ? scratch.clear() : NOTHING;
         } else if (scratch.capacity() <= KEPT_BYTES_MIN) {

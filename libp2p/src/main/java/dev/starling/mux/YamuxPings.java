@@ -9,49 +9,54 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Our pings, which measure the round trip and whether the remote side lives, and our answers to its pings. */
+/**
+ * The yamux pings of one connection: ours, which measure the RTT and detect a dead peer, and the responses to the
+ * remote peer's pings.
+ */
 final class YamuxPings {
 
-    /** What a ping of ours is for. */
+    /** The purpose of one of our pings. */
     private enum Purpose {
-        /** To see every while whether the other side lives. */
+        /** The periodic keep-alive. */
         PERIODIC,
-        /** The application wants to know the answer. */
+        /** The application has requested the ping. */
         ASKED,
-        /** To see whether all that was sent before has come. */
+        /** The response confirms that all data sent before the ping has arrived. */
         ARRIVAL
     }
 
-    /** A ping of ours. */
+    /** One of our pings. */
     private record Ask(Purpose purpose, long token, long sinceNs, long sentBytes) {}
 
     private static final SequencedMap<Long, Ask> NOTHING = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
 
     private final YamuxConfig.Pings config;
-    /** Null while there are none. */
+    /** The pings that wait to be sent, or null while the queue is empty. */
     private @Nullable ArrayDeque<Ask> waiting;
 
     private SequencedMap<Long, Ask> unanswered = NOTHING;
-    /** Null while there are none. */
+    /** The responses that wait to be sent, or null while the queue is empty. */
     private @Nullable ArrayDeque<Long> answers;
 
     private boolean ownUnderWay;
     private boolean arrivalAsked;
-    /** So many of the bytes that were sent have come, says the answer to a ping behind them. */
+    /** The number of sent bytes whose arrival was confirmed by the response to a later ping. */
     private long arrivedBytes;
 
     private long nextNs = Env.NEVER;
     private long heardNs;
     private long roomNs;
     private long rttNs = -1;
-    /** Made for the first question: most connections never see one. */
+    /**
+     * The rate limit for responses. It is created for the first received ping, because most connections never get one.
+     */
     private @Nullable TokenBucket answersRate;
 
     YamuxPings(YamuxConfig.Pings config) {
         this.config = config;
     }
 
-    /** The smoothed round trip, or −1 while unknown. */
+    /** Returns the smoothed RTT, or −1 while it is unknown. */
     long rttNs() {
         return rttNs;
     }
@@ -63,17 +68,17 @@ final class YamuxPings {
         tick(nowNs);
     }
 
-    /** Something has come from the remote side. */
+    /** Records that data has arrived from the remote peer. */
     void heard(long nowNs) {
         heardNs = nowNs;
     }
 
-    /** The layers below move. */
+    /** Records that the layers below have granted send credit. */
     void moved(long nowNs) {
         roomNs = nowNs;
     }
 
-    /** Puts the periodic ping into the queue when it is due. */
+    /** Queues the keep-alive ping if it is due. */
     void tick(long nowNs) {
         if (nowNs < nextNs) {
             return;
@@ -85,7 +90,7 @@ final class YamuxPings {
         }
     }
 
-    /** A ping for the application; false if too many are under way. */
+    /** Queues a ping for the application. Returns false if too many are in flight. */
     boolean ask(long token, long nowNs) {
         if ((waiting == null ? 0 : waiting.size()) + unanswered.size() >= config.unansweredMax()) {
             return false;
@@ -99,9 +104,10 @@ final class YamuxPings {
     }
 
     /**
-     * Whether the other side has got so many bytes; if that is not known, it is asked.
+     * Returns whether the remote peer has received all sent bytes. If that is not yet known, it queues a ping to find
+     * out.
      *
-     * @param sentBytes all that was sent until now
+     * @param sentBytes the total number of bytes sent so far
      */
     boolean arrived(long sentBytes, long nowNs) {
         if (arrivedBytes >= sentBytes) {
@@ -123,7 +129,7 @@ final class YamuxPings {
         queue.addLast(ask);
     }
 
-    /** A ping has come; false if it is not to be answered, being one too many in a short time. */
+    /** Handles a received ping. Returns false if it gets no response because of the rate limit or a full queue. */
     boolean question(long value, long nowNs) {
         TokenBucket rate = answersRate;
         if (rate == null) {
@@ -146,7 +152,7 @@ final class YamuxPings {
         return (answers == null ? 0 : answers.size()) >= config.pongsMax();
     }
 
-    /** An answer has come; false if nobody asked. */
+    /** Handles a ping response. Returns false if it matches no ping in flight. */
     boolean answer(long value, Env<? super MuxOutput> env) {
         Ask ask = unanswered.isEmpty() ? null : unanswered.remove(value);
         if (ask == null) {
@@ -171,14 +177,14 @@ final class YamuxPings {
     }
 
     /**
-     * The value of the next answer to send.
+     * Removes and returns the value of the next response to send.
      *
-     * @throws IllegalStateException when none is due
+     * @throws IllegalStateException if no response is queued
      */
     long takeAnswer() {
         ArrayDeque<Long> due = answers;
         if (due == null) {
-            throw new IllegalStateException("no answer is due");
+            throw new IllegalStateException("no ping response is due");
         }
         long value = due.removeFirst();
         if (due.isEmpty()) {
@@ -192,9 +198,10 @@ final class YamuxPings {
     }
 
     /**
-     * The value of the next ping to send; random, so that nobody can answer before it has come.
+     * Moves the next ping into flight and returns its value. The value is random, so that the remote peer cannot
+     * respond before the ping has arrived.
      *
-     * @param sentBytes what was sent before it
+     * @param sentBytes the number of bytes sent before this ping
      */
     long takeQuestion(long sentBytes, Env<? super MuxOutput> env) {
         ArrayDeque<Ask> queue = waiting;
@@ -216,7 +223,10 @@ final class YamuxPings {
         return value;
     }
 
-    /** When the remote side counts as dead: a ping is unanswered, or finds no room, and nothing else moves either. */
+    /**
+     * Returns the time at which the remote peer counts as dead, because a ping is unanswered or cannot be sent and
+     * there is no other activity.
+     */
     long deadNs() {
         if (!unanswered.isEmpty()) {
             Map.Entry<Long, Ask> sent = unanswered.firstEntry();

@@ -4,7 +4,10 @@ import dev.starling.core.Env;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Acts on the frames of the remote side. Nothing it sends throws; what cannot be lived with is returned. */
+/**
+ * Handles the frames from the remote peer. Invalid input never causes an exception; fatal violations are returned as a
+ * rejection.
+ */
 final class YamuxReceiver {
     private final YamuxConfig config;
     private final YamuxStreams streams;
@@ -13,7 +16,7 @@ final class YamuxReceiver {
     private final YamuxCounters counters;
     private final YamuxInlet inlet = new YamuxInlet();
     private final YamuxNumbers numbers = new YamuxNumbers();
-    /** Whose body is coming, or null to throw it away. */
+    /** The stream that the current frame body belongs to, or null to discard the body. */
     private @Nullable YamuxStream current;
 
     private boolean finAfterBody;
@@ -32,35 +35,35 @@ final class YamuxReceiver {
         this.counters = counters;
     }
 
-    /** From now on no stream of the remote side is accepted. */
+    /** Rejects all further inbound streams. */
     void refuseStreams() {
         refusing = true;
     }
 
-    /** With what code the remote side has gone away, or null. */
+    /** Returns the code of the remote peer's GoAway, or null if it has not sent one. */
     @Nullable
     MuxCode remoteCode() {
         return remoteCode;
     }
 
-    /** Why the remote side has gone away, for people. */
+    /** Returns a human-readable reason for the remote peer's GoAway. */
     String remoteReason() {
         return remoteNumber > MuxCode.INTERNAL_ERROR.ordinal()
                 ? ErrorCodes.ofConnection(remoteNumber)
                 : String.valueOf(remoteCode);
     }
 
-    /** What the other side gave as the reason of the latest reset; 0 for none. */
+    /** Returns the error code of the remote peer's latest reset, or 0 if it had no code. */
     long resetCode() {
         return resetCode;
     }
 
-    /** The header that came last, for people. */
+    /** Returns a human-readable form of the last received header. */
     String lastFrame() {
         return String.valueOf(last);
     }
 
-    /** Takes all of {@code data} unless the connection must be closed; then returns why. */
+    /** Consumes all of {@code data} and returns null, or returns the rejection that requires closing the connection. */
     @Nullable
     YamuxRejection feed(ByteBuffer data, Env<? super MuxOutput> env) {
         pings.heard(env.nowNs());
@@ -121,7 +124,7 @@ final class YamuxReceiver {
                 : frame.length() == 1 ? MuxCode.PROTOCOL_ERROR : MuxCode.INTERNAL_ERROR;
     }
 
-    /** Acts on all flags of a frame in the order SYN, ACK, length, FIN, RST. */
+    /** Handles a Data or WindowUpdate frame in the order SYN, ACK, length, FIN, RST. */
     private @Nullable YamuxRejection onStreamFrame(YamuxFrame frame, Env<? super MuxOutput> env) {
         current = null;
         boolean data = frame.type() == YamuxCodec.DATA;
@@ -148,7 +151,8 @@ final class YamuxReceiver {
         }
         boolean reset = frame.has(YamuxCodec.RST);
         if (reset && !data) {
-            // go-yamux puts a code where others have a length of 0 (libp2p specs, pull request 622): it grants nothing.
+            // go-yamux puts an error code into the length field, where others send 0 (libp2p specs, pull request 622).
+            // It is not a window update.
             resetCode = frame.length();
             dead(stream, env);
             return null;
@@ -187,7 +191,7 @@ final class YamuxReceiver {
         return null;
     }
 
-    /** Why no stream gets this number, or null. */
+    /** Returns the reason for rejecting an inbound stream with this id, or null to accept it. */
     private @Nullable YamuxRejection judge(long id) {
         if (streams.get(id) != null) {
             return YamuxRejection.DUPLICATE_STREAM;

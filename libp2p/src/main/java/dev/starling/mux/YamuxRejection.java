@@ -1,42 +1,42 @@
 package dev.starling.mux;
 
-/** What yamux frames are refused for; each has a counter. */
+/** The reason why a yamux frame was rejected. Each reason has a counter. */
 public enum YamuxRejection {
     /** The version is not 0. */
     WRONG_VERSION(true),
-    /** The type is none of the four. */
+    /** The frame type is not one of the four defined types. */
     UNKNOWN_TYPE(true),
     /** A Data frame announces more bytes than any window could allow. */
     FRAME_TOO_LARGE(true),
-    /** A Data frame is longer than the window that was granted. */
+    /** A Data frame exceeds the receive window. */
     WINDOW_OVERRUN(true),
-    /** A window update takes the window beyond 2³²−1. */
+    /** A window update raises the window above 2³²−1. */
     CREDIT_OVERFLOW(true),
-    /** The remote side opened a stream with id 0 or with one of our ids. */
+    /** The remote peer opened a stream with id 0 or with an id of our parity. */
     WRONG_ID(true),
-    /** The remote side opened a stream with a number that it has used before, whether that stream still exists or not. */
+    /** The remote peer opened a stream with an id that it has used before, whether or not that stream still exists. */
     DUPLICATE_STREAM(true),
-    /** More resets are owed than may wait: the remote side opens streams without end and does not read. */
+    /** The queue of resets is full, because the remote peer keeps opening streams and does not read. */
     CONTROL_FLOOD(true),
     /** A stream beyond the limit was reset. */
     TOO_MANY_STREAMS(false),
-    /** A stream opened after we went away was reset. */
+    /** A stream that was opened after our GoAway was reset. */
     SYN_AFTER_GO_AWAY(false),
-    /** A stream whose number is so far behind the highest that it may have been used before: it was reset. */
+    /** A stream was reset because its id is so far below the highest one that it may have been used before. */
     LATE_SYN(false),
-    /** A frame for a stream that does not exist, or no more: ignored, its body too. */
+    /** A frame for a stream that does not exist, or no longer exists, was ignored together with its body. */
     UNKNOWN_STREAM(false),
-    /** A reset for a stream that does not exist, or no more. */
+    /** A reset arrived for a stream that does not exist, or no longer exists. */
     LATE_RESET(false),
-    /** Data behind a FIN: the stream was reset. */
+    /** Data arrived after a FIN, so the stream was reset. */
     DATA_AFTER_FIN(false),
-    /** An acknowledgement for a stream that needs none. */
+    /** An ACK arrived for a stream that does not need one. */
     UNASKED_ACK(false),
-    /** A ping beyond the rate, or beyond the answers that may wait for room: not answered. */
+    /** A ping got no response, because it exceeded the rate limit or the response queue was full. */
     PING_FLOOD(false),
-    /** A ping that is neither question nor answer. */
+    /** A ping had neither the SYN nor the ACK flag. */
     PING_WITHOUT_FLAG(false),
-    /** An answer that nobody asked for. */
+    /** A ping response matched no ping in flight. */
     UNASKED_PONG(false);
 
     private final boolean closes;
@@ -45,7 +45,7 @@ public enum YamuxRejection {
         this.closes = closes;
     }
 
-    /** Whether the connection is closed with GoAway(1). */
+    /** Returns whether this rejection closes the connection with GoAway(1). */
     public boolean closes() {
         return closes;
     }

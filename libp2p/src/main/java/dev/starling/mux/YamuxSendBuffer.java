@@ -3,7 +3,7 @@ package dev.starling.mux;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/** Bytes that were written to a stream and could not be sent yet, in chunks. */
+/** A chunked buffer for the bytes that were written to a stream and could not be sent yet. */
 final class YamuxSendBuffer {
     private final YamuxChunks source;
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
@@ -22,7 +22,7 @@ final class YamuxSendBuffer {
         return size == 0;
     }
 
-    /** Copies all of {@code data} to the end. */
+    /** Appends a copy of all of {@code data}. */
     void add(ByteBuffer data) {
         while (data.hasRemaining()) {
             int tail = (head + size) % YamuxChunks.BYTES;
@@ -51,7 +51,7 @@ final class YamuxSendBuffer {
         }
     }
 
-    /** Forgets everything. */
+    /** Discards the contents and returns the chunks to the pool. */
     void clear() {
         while (!chunks.isEmpty()) {
             source.giveBack(chunks.removeFirst());

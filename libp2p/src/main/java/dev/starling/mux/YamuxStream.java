@@ -1,41 +1,41 @@
 package dev.starling.mux;
 
-/** The state of one stream. */
+/** The state of one yamux stream. */
 final class YamuxStream {
     final long id;
-    /** Whether we opened it. */
+    /** Whether we opened the stream. */
     final boolean ours;
 
     final YamuxWindow window;
     final YamuxSendBuffer buffer;
-    /** The most that {@link #buffer} may hold. */
+    /** The capacity of {@link #buffer}. */
     final int bufferBytes;
 
-    /** SYN or ACK has not been sent. */
+    /** Whether the SYN or ACK has yet to be sent. */
     boolean openingDue = true;
 
-    /** Ours, and the remote side has acknowledged it. */
+    /** Whether the remote peer has acknowledged this outbound stream. */
     boolean acked;
 
-    /** What the application may still write. */
+    /** The number of bytes that the application may still write. */
     int writable;
 
-    /** The application writes no more. */
+    /** Whether the application has closed its writing half. */
     boolean finishing;
 
     boolean finSent;
-    /** The remote side writes no more, and all it wrote has come. */
+    /** Whether the remote peer's FIN and all its data have arrived. */
     boolean finished;
 
-    /** The application reads no more. */
+    /** Whether the application has stopped reading. */
     boolean discarding;
 
     boolean gone;
 
-    /** Nobody uses it here any more, and all that was written has left. */
+    /** Whether the application has closed both halves and all written data has been sent. */
     boolean abandoned;
 
-    /** Both sides have finished, but not everything has been read here. */
+    /** Whether both sides have sent FIN, so that the stream remains only for its unread data. */
     boolean unreadOnly;
 
     private long credit = YamuxCodec.FIRST_CREDIT;
@@ -49,12 +49,12 @@ final class YamuxStream {
         writable = bufferBytes;
     }
 
-    /** What the remote side lets us send. */
+    /** Returns the remaining send window. */
     long credit() {
         return credit;
     }
 
-    /** Takes a window update; false if the window would exceed 32 bits. */
+    /** Applies a window update. Returns false if the window would exceed 32 bits. */
     boolean addCredit(long increment) {
         if (credit + YamuxCodec.UNUSED_CREDIT + increment > YamuxCodec.UINT32_MAX) {
             return false;
@@ -67,17 +67,17 @@ final class YamuxStream {
         credit -= bytes;
     }
 
-    /** Whether there is a Data frame or a FIN that may be sent now. */
+    /** Returns whether a Data frame or a FIN can be sent now. */
     boolean sendable() {
         return buffer.isEmpty() ? finishing && !finSent : credit > 0;
     }
 
-    /** Whether data wait for credit from a side that writes nothing more, and perhaps reads nothing either. */
+    /** Returns whether data is waiting for credit from a peer that has sent its FIN and may have stopped reading. */
     boolean stalled() {
         return finished && credit == 0 && !buffer.isEmpty();
     }
 
-    /** Whether SYN, ACK or a grant is to be sent. */
+    /** Returns whether a SYN, an ACK or a window update is due. */
     boolean controlDue() {
         return openingDue || grantDue();
     }
@@ -86,12 +86,12 @@ final class YamuxStream {
         return !finished && window.grantDue();
     }
 
-    /** What has left the buffer and the application does not know of yet. */
+    /** Returns the free buffer space that has not yet been granted to the application. */
     int owedWritable() {
         return bufferBytes - writable - buffer.size();
     }
 
-    /** Whether both sides have finished and nothing is left to be read. */
+    /** Returns whether both sides have sent FIN and nothing is left to read. */
     boolean done() {
         return finSent && finished && (discarding || window.isEmpty());
     }

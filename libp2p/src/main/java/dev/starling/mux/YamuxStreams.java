@@ -4,16 +4,22 @@ import dev.starling.core.Sparse;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The open streams of a connection, their numbers, and the memory they may take. Every operation costs the same however many there are. */
+/**
+ * The table of a connection's open streams. It allocates stream ids and accounts for memory. Operations on a single
+ * stream take constant time.
+ */
 final class YamuxStreams {
-    /** Who has finished writing and grants nothing for so long has most likely closed, which yamux does not tell. */
+    /**
+     * The timeout of a stalled stream. A peer that has sent its FIN and grants no credit for this long has probably
+     * closed the stream, which yamux cannot signal.
+     */
     private static final long STALLED_NS = 120_000_000_000L;
 
     private final YamuxConfig config;
     private Map<Long, YamuxStream> table = Map.of();
-    /** Streams that we neither write nor read any more. */
+    /** The deadlines of the streams that the application has closed in both directions. */
     private final StreamDeadlines lingering;
-    /** Streams that are {@link YamuxStream#stalled}. */
+    /** The deadlines of the streams that are {@link YamuxStream#stalled}. */
     private final StreamDeadlines stalled = new StreamDeadlines(STALLED_NS);
 
     private final YamuxMachine.Growth growth;
@@ -21,14 +27,17 @@ final class YamuxStreams {
     private final int parity;
     private long next;
     private int inbound;
-    /** Those of {@link #inbound} that only wait to be read here: for the other side they are over. */
+    /**
+     * The number of {@link #inbound} streams that remain only for their unread data. The remote peer regards them as
+     * closed.
+     */
     private int unreadOnly;
 
-    /** Streams with nobody here, of which the other side has not finished its half. */
+    /** The number of streams that the application has abandoned and the remote peer has not yet closed. */
     private int abandoned;
 
     private int unacked;
-    /** Bytes that were written and whose stream ended before they could be sent. */
+    /** The number of written bytes whose stream ended before they could be sent. */
     private long undeliveredBytes;
 
     private long windowBytes;
@@ -59,12 +68,12 @@ final class YamuxStreams {
         return unacked;
     }
 
-    /** The windows of all streams together. */
+    /** Returns the sum of all receive windows. */
     long windowBytes() {
         return windowBytes;
     }
 
-    /** Whether {@code id} is one that the remote side may open. */
+    /** Returns whether the remote peer may open a stream with {@code id}. */
     boolean isRemoteId(long id) {
         return id != 0 && (id & 1) != parity;
     }
@@ -79,20 +88,20 @@ final class YamuxStreams {
     }
 
     /**
-     * What the other side regards as over does not count, up to as many again: it may open the next one right behind the end
-     * of the last.
+     * Returns whether another inbound stream is allowed. Streams that the remote peer regards as closed do not count,
+     * up to the limit again, because it may open a new stream directly after closing one.
      */
     boolean mayAccept() {
         int most = config.streams().inboundMax();
         return inbound - Math.min(unreadOnly, most) < most;
     }
 
-    /** Whether nobody here uses any stream, and all that was written has left. */
+    /** Returns whether the application has abandoned every stream and all written data has been sent. */
     boolean abandoned() {
         return abandoned == table.size();
     }
 
-    /** Bytes that wait to be sent. */
+    /** Returns the number of bytes that are waiting to be sent. */
     long waitingBytes() {
         long bytes = 0;
         for (YamuxStream stream : table.values()) {
@@ -101,7 +110,7 @@ final class YamuxStreams {
         return bytes;
     }
 
-    /** One of the sides has finished, or nobody reads any more. */
+    /** Updates the counts after either side has sent FIN or the application has stopped reading. */
     void finished(YamuxStream stream) {
         if (!stream.abandoned && stream.finSent && stream.discarding) {
             stream.abandoned = true;
@@ -113,7 +122,7 @@ final class YamuxStreams {
         }
     }
 
-    /** A stream of ours with the next number. */
+    /** Creates an outbound stream with the next id. */
     YamuxStream open(long nowNs) {
         long id = next;
         next += 2;
@@ -121,7 +130,7 @@ final class YamuxStreams {
         return add(id, true, nowNs);
     }
 
-    /** The stream {@code id} of the remote side. */
+    /** Creates the inbound stream {@code id}. */
     YamuxStream accept(long id, long nowNs) {
         inbound++;
         return add(id, false, nowNs);
@@ -140,7 +149,7 @@ final class YamuxStreams {
         return stream;
     }
 
-    /** Notes an ACK; false if the stream needs none. */
+    /** Records an ACK. Returns false if the stream does not need one. */
     boolean acknowledge(YamuxStream stream) {
         if (!stream.ours || stream.acked) {
             return false;
@@ -150,7 +159,10 @@ final class YamuxStreams {
         return true;
     }
 
-    /** Grants the remote side what is free in the window of {@code stream}, perhaps more than before. */
+    /**
+     * Returns the increment of a window update for {@code stream}. The window grows first if that is due and memory is
+     * available.
+     */
     int grant(YamuxStream stream, long nowNs, long rttNs) {
         int more = stream.discarding ? 0 : stream.window.growth(nowNs, rttNs);
         if (more > 0 && windowBytes + more <= config.windows().totalBytesMax() && growth.take(stream.id, more)) {
@@ -160,12 +172,12 @@ final class YamuxStreams {
         return stream.window.grant(nowNs);
     }
 
-    /** From now on the stream may take a while to end, and no longer unless the other side goes on taking data. */
+    /** Starts the stream's linger timer, which restarts whenever the remote peer accepts more data. */
     void linger(YamuxStream stream, long nowNs) {
         lingering.begin(stream.id, nowNs);
     }
 
-    /** The other side has granted credit, or our last byte has left. */
+    /** Records progress: the remote peer has granted credit, or our last byte has been sent. */
     void gotOn(YamuxStream stream, long nowNs) {
         lingering.renew(stream.id, nowNs);
         if (!stream.stalled()) {
@@ -173,19 +185,19 @@ final class YamuxStreams {
         }
     }
 
-    /** Looks whether the stream has to wait for credit that may never come. */
+    /** Starts the stall timer if the stream is waiting for credit that may never come. */
     void lookForStall(YamuxStream stream, long nowNs) {
         if (stream.stalled()) {
             stalled.begin(stream.id, nowNs);
         }
     }
 
-    /** When the first stream that does not get on is to be reset. */
+    /** Returns the earliest time at which a lingering or stalled stream has to be reset. */
     long patienceEndNs() {
         return Math.min(lingering.firstNs(), stalled.firstNs());
     }
 
-    /** A stream that has not got on for too long. */
+    /** Returns a stream whose linger or stall timer has expired, or null. */
     @Nullable
     YamuxStream overdue(long nowNs) {
         Long late = lingering.overdue(nowNs);
@@ -193,12 +205,15 @@ final class YamuxStreams {
         return stuck == null ? null : table.get(stuck);
     }
 
-    /** Bytes that were written and whose stream ended, not by our reset, before they could be sent. */
+    /**
+     * Returns the number of written bytes whose stream ended before they could be sent, other than by the application's
+     * reset.
+     */
     long undeliveredBytes() {
         return undeliveredBytes;
     }
 
-    /** What the stream holds will not be sent, though nobody here has given it up. */
+    /** Counts the stream's buffered bytes as undelivered. The application has not asked to discard them. */
     void undelivered(YamuxStream stream) {
         undeliveredBytes += stream.buffer.size();
     }

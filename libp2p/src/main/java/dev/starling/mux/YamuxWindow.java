@@ -1,13 +1,16 @@
 package dev.starling.mux;
 
-/** The receive window of one stream: what the remote side may send, and when it is granted more (spec, Flow Control). */
+/**
+ * The receive window of one stream. It tracks how much the remote peer may send, and decides when to send a window
+ * update (spec, Flow Control).
+ */
 final class YamuxWindow {
     private final YamuxConfig.Windows config;
     private int size = YamuxCodec.FIRST_WINDOW;
     private int credit = YamuxCodec.FIRST_WINDOW;
-    /** Announced by headers, not yet consumed. */
+    /** The bytes that frame headers have announced and that have not been consumed yet. */
     private int held;
-    /** Handed to the application, not yet consumed. */
+    /** The bytes that were passed to the application and have not been consumed yet. */
     private int delivered;
 
     private long grantedNs;
@@ -17,12 +20,12 @@ final class YamuxWindow {
         grantedNs = nowNs;
     }
 
-    /** The bytes that this stream may make the application hold. */
+    /** Returns the window size, which is the most that the application may have to buffer for this stream. */
     int size() {
         return size;
     }
 
-    /** What the remote side may still send. */
+    /** Returns the number of bytes that the remote peer may still send. */
     int credit() {
         return credit;
     }
@@ -31,12 +34,12 @@ final class YamuxWindow {
         return delivered;
     }
 
-    /** Whether anything announced has not been consumed. */
+    /** Returns whether all announced bytes have been consumed. */
     boolean isEmpty() {
         return held == 0;
     }
 
-    /** A Data frame announces {@code bytes}; false if that is more than was granted. */
+    /** Accounts for a Data frame of {@code bytes}. Returns false if that exceeds the granted credit. */
     boolean announce(long bytes) {
         if (bytes > credit) {
             return false;
@@ -56,29 +59,30 @@ final class YamuxWindow {
     }
 
     /**
-     * Whether half of the window is free to be granted, but for what a sender like us never uses of it: with all of the half
-     * it would stand still for a round trip, as it cannot fill the second one.
+     * Returns whether a window update is due: half of the window is free, less the part that a sender like us never
+     * uses. With a threshold of exactly half, such a sender could not fill the second half and would stall for an RTT.
      */
     boolean grantDue() {
         return size - credit - held >= size / 2 - YamuxCodec.UNUSED_CREDIT;
     }
 
     /**
-     * By how much it ought to grow: it doubles if the remote side used up the last grant quickly.
+     * Returns the amount by which the window should grow. It doubles if the remote peer used up the last update
+     * quickly.
      *
-     * @param rttNs the round trip, or a negative number while it is unknown
+     * @param rttNs the RTT, or a negative number while it is unknown
      */
     int growth(long nowNs, long rttNs) {
         boolean quick = rttNs > 0 && nowNs - grantedNs < config.growWithinRtts() * rttNs;
         return quick ? (int) Math.min(2L * size, config.bytesMax()) - size : 0;
     }
 
-    /** There is memory for so much more. */
+    /** Enlarges the window, after the memory has been reserved. */
     void grow(int bytes) {
         size += bytes;
     }
 
-    /** Grants all that is free, and returns the increment. */
+    /** Grants all free space to the remote peer, and returns the increment. */
     int grant(long nowNs) {
         int increment = size - credit - held;
         credit += increment;

@@ -1,26 +1,25 @@
 /**
- * Agreeing on protocols, and many streams over one connection.
+ * Protocol negotiation and stream multiplexing.
  *
- * <p>{@link dev.starling.mux.MultistreamMachine}: multistream-select 1.0 (libp2p specs, connections; multiformats,
- * multistream-select). Lines of text with a length before them; the initiator proposes, the responder echoes or refuses.
+ * <p>{@link dev.starling.mux.MultistreamMachine} implements multistream-select 1.0 (libp2p specs, connections;
+ * multiformats, multistream-select). Its messages are length-prefixed lines of text. The initiator proposes a protocol,
+ * and the responder echoes or rejects it.
  *
  * <pre>
  *   initiator                                   responder
  *   Begin ─► header, proposal 1 ──────────────► echoes the header;
- *            ◄───────────────── header, "na" ── does not know it
- *            proposal 2 ──────────────────────► knows it
+ *            ◄───────────────── header, "na" ── does not support proposal 1
+ *            proposal 2 ──────────────────────► supports proposal 2
  *   Ready ◄───────────────── proposal 2 ─────── Ready
  *            bytes ◄─────────────────────────► bytes
  * </pre>
  *
- * With a single proposal the initiator need not wait ({@link dev.starling.mux.MultistreamMachine#lazy}): it is ready at
- * once, and a refusal fails the stream later.
+ * <p>An initiator with a single proposal need not wait ({@link dev.starling.mux.MultistreamMachine#lazy}). It is ready
+ * immediately, and a rejection fails the stream later. The {@code ls} command is not implemented; it gets the response
+ * {@code na}, as the specification permits.
  *
- * <p>{@link dev.starling.mux.YamuxMachine}: yamux (libp2p specs, yamux), described in docs/protocol/yamux.md, behind the
- * vocabulary {@link dev.starling.mux.MuxInput} and {@link dev.starling.mux.MuxOutput} that suits other multiplexers too.
- *
- * <p>Left out: the listing {@code ls}, which is answered with {@code na} as the
- * specification permits.
+ * <p>{@link dev.starling.mux.YamuxMachine} implements yamux (libp2p specs, yamux; see docs/protocol/yamux.md). Its
+ * interface, {@link dev.starling.mux.MuxInput} and {@link dev.starling.mux.MuxOutput}, also suits other multiplexers.
  */
 @NullMarked
 package dev.starling.mux;

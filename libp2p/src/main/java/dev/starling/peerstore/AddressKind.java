@@ -1,11 +1,11 @@
 package dev.starling.peerstore;
 
-/** How we know an address, the best first. */
+/** The source of an address, from most to least trusted. */
 public enum AddressKind {
-    /** It has led us to the peer. */
+    /** A dial to the address has reached the peer. */
     CONFIRMED,
-    /** The peer has signed it. */
+    /** The address is in the peer's signed peer record. */
     CERTIFIED,
-    /** Somebody has told us, perhaps the peer itself. */
+    /** The address was reported without proof, possibly by the peer itself. */
     LEARNED
 }

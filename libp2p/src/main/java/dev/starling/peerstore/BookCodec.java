@@ -15,15 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A book in protobuf's wire format: {@code {1: version, 2: calendar time in ms, 3: peer…}}, a peer being {@code {1: id, 2:
- * reached, 3: seen ms ago, 4: address…, 5: key, 6: record, 7: sequence of the record, 8: agent, 9: protocol…, 10: latency in
- * ns, 11: who told}}, an address {@code {1: multiaddr, 2: kind, 3: ms left, 4: failures}}. Only what this class has written
- * is read: the file it comes from has a checksum, and what is wrong in spite of that is refused as a whole.
+ * Encodes and decodes snapshots of the peer store in Protobuf wire format: {@code {1: version, 2: wall-clock time in
+ * ms, 3: peer…}}. A peer is {@code {1: id, 2: reached, 3: ms since last seen, 4: address…, 5: key, 6: record, 7:
+ * sequence number of the record, 8: agent, 9: protocol…, 10: latency in ns, 11: source network}}, and an address is
+ * {@code {1: multiaddr, 2: kind, 3: ms left, 4: failures}}.
+ *
+ * <p>The decoder reads only what this class has written. The file has a checksum, so a snapshot that is invalid anyway
+ * is rejected as a whole.
  */
 final class BookCodec {
     private static final int VERSION = 1;
     private static final long MS = 1_000_000L;
-    /** 73 years, the longest time, so that sums do not overflow. */
+    /** The maximum duration, 73 years, which keeps sums from overflowing. */
     private static final long MS_MAX = Long.MAX_VALUE / (4 * MS);
 
     private static final int PEER_ID_BYTES_MAX = 64;
@@ -90,20 +93,23 @@ final class BookCodec {
                 case 1 -> version = in.number();
                 case 2 -> {
                     long writtenMs = in.number();
-                    require(writtenMs >= 0, "a book of peers from the future");
+                    require(writtenMs >= 0, "the peer store snapshot has an invalid timestamp");
                     awayMs = Math.clamp(epochMs - writtenMs, 0, MS_MAX);
                 }
                 case 3 -> {
                     Entry entry = new PeerReader(config, nowNs, awayMs).read(in.message());
-                    require(entries.size() < config.peersMax() || entries.containsKey(entry.peer), "too many peers");
+                    require(
+                            entries.size() < config.peersMax() || entries.containsKey(entry.peer),
+                            "the peer store snapshot has too many peers");
                     entries.put(entry.peer, entry);
                 }
-                default -> throw new IllegalArgumentException("a book of peers has no field " + in.field());
+                default ->
+                    throw new IllegalArgumentException("the peer store snapshot has the unknown field " + in.field());
             }
-            require(version == VERSION, "the book of peers has the version " + version + " instead of " + VERSION);
+            require(version == VERSION, "the peer store snapshot has version " + version + " instead of " + VERSION);
         }
-        require(version == VERSION, "the book of peers has no version");
-        // The first is worth most, the last is pushed out first: they are shelved in the other order.
+        require(version == VERSION, "the peer store snapshot has no version");
+        // A snapshot lists the most valuable peer first. The store evicts in insertion order, so the list is reversed.
         return new ArrayList<>(entries.values()).reversed();
     }
 
@@ -118,10 +124,10 @@ final class BookCodec {
         return number;
     }
 
-    /** One peer of a snapshot. */
+    /** Decodes one peer of a snapshot. */
     private record PeerReader(PeerBookConfig config, long nowNs, long awayMs) {
         Entry read(ProtoReader in) {
-            require(in.next() && in.field() == 1, "a peer begins with its id");
+            require(in.next() && in.field() == 1, "a peer entry does not begin with the peer id");
             Entry entry = new Entry(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)), Optional.empty(), nowNs);
             List<String> protocols = new ArrayList<>();
             while (in.next()) {
@@ -145,7 +151,7 @@ final class BookCodec {
                     case 10 -> entry.latencyNs = bounded(in.number());
                     case 11 ->
                         entry.source = Optional.of(IpAddress.of(in.bytes(16).toArray()));
-                    default -> throw new IllegalArgumentException("a peer has no field " + in.field());
+                    default -> throw new IllegalArgumentException("a peer entry has the unknown field " + in.field());
                 }
             }
             entry.protocols(protocols, config.peerBytesMax());
@@ -164,11 +170,12 @@ final class BookCodec {
                     case 2 -> kind = in.number();
                     case 3 -> leftMs = bounded(in.number());
                     case 4 -> failures = in.number();
-                    default -> throw new IllegalArgumentException("an address has no field " + in.field());
+                    default ->
+                        throw new IllegalArgumentException("an address entry has the unknown field " + in.field());
                 }
             }
             require(!address.isEmpty() && kind >= 0 && kind < KINDS.length, "an address is incomplete");
-            require(failures >= 0 && failures < 1000, "an address has failed " + failures + " times");
+            require(failures >= 0 && failures < 1000, "an address entry has the invalid failure count " + failures);
             require(entry.addresses.size() < config.addressesMax(), "too many addresses");
             if (leftMs > awayMs) {
                 long untilNs = nowNs + ns(leftMs - awayMs);

@@ -12,17 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One peer in the book. Addresses, key and record are kept in their binary forms, which are a quarter the size. */
+/**
+ * The peer store's data about one peer. Addresses, key and record are stored in binary form, which takes a quarter of
+ * the memory.
+ */
 final class Entry {
-    /** What an entry weighs beside its contents, bytes. */
+    /** The estimated memory overhead of an entry, in bytes. */
     private static final int WEIGHT = 400;
 
     private static final int PART_WEIGHT = 120;
 
-    /** Room for a key, a record and an agent of the largest sizes. */
+    /** The minimum size limit of an entry, which fits a key, a record and an agent version of the maximum sizes. */
     static final int BYTES_MIN = 16 << 10;
 
-    /** How we know an address. */
+    /** The source, expiry time and failure count of an address. */
     static final class Known {
         AddressKind kind;
         long untilNs;
@@ -37,24 +40,24 @@ final class Entry {
 
     final PeerId peer;
     final Map<Bytes, Known> addresses = new LinkedHashMap<>();
-    /** The neighbourhood of who told us first; empty for our own word. */
+    /** The network from which we first learned of the peer, or empty if the information is local. */
     Optional<IpAddress> source;
 
     Bytes key = Bytes.EMPTY;
     Bytes record = Bytes.EMPTY;
-    /** Of the newest record; {@link #sequenced} says whether there was one. */
+    /** The sequence number of the newest signed peer record. It is valid only if {@link #sequenced} is set. */
     long sequence;
 
     boolean sequenced;
     List<String> protocols = List.of();
     String agent = "";
-    /** 0 when not measured. */
+    /** The smoothed RTT, or 0 if it has not been measured. */
     long latencyNs;
 
-    /** When it was last connected or told of. */
+    /** The time at which the peer was last connected or reported. */
     long seenNs;
 
-    /** How many connections there are. */
+    /** Whether there is a connection to the peer. */
     boolean connected;
 
     boolean reached;
@@ -66,7 +69,7 @@ final class Entry {
         seenNs = nowNs;
     }
 
-    /** Whether it is pushed out before those we have reached. */
+    /** Returns whether the peer is neither connected nor has ever been reached. Such peers are evicted first. */
     boolean stranger() {
         return !connected && !reached;
     }
@@ -76,12 +79,12 @@ final class Entry {
         return addresses.get(address.bytes());
     }
 
-    /** Whether the address holds no more. */
+    /** Returns whether the address has expired. */
     boolean over(Known known, long nowNs) {
         return known.untilNs <= nowNs && !(connected && known.kind == AddressKind.CONFIRMED);
     }
 
-    /** Leaves out the worst addresses, and protocols, until it fits. */
+    /** Drops the worst addresses until the entry is within the limits. */
     void fit(int addressesMax, int bytesMax) {
         while (addresses.size() > addressesMax || (weigh() > bytesMax && addresses.size() > 1)) {
             Bytes worst = addresses.entrySet().stream()
@@ -92,7 +95,7 @@ final class Entry {
         }
     }
 
-    /** As many protocols as fit into half of what the peer may weigh. */
+    /** Stores as many of the protocols as fit into half of the entry's size limit. */
     void protocols(List<String> wanted, int bytesMax) {
         List<String> kept = new ArrayList<>();
         int weight = 0;
@@ -110,7 +113,9 @@ final class Entry {
         return PART_WEIGHT / 2 + 2 * protocol.length();
     }
 
-    /** The best first: what has not failed, what is known best, what holds longest. */
+    /**
+     * Returns the order of addresses from best to worst: fewest failures, then most trusted source, then latest expiry.
+     */
     static Comparator<Known> byValue() {
         return Comparator.comparingInt((Known k) -> k.failures)
                 .thenComparing(k -> k.kind)
@@ -128,7 +133,7 @@ final class Entry {
         return ranked;
     }
 
-    /** An estimate, in bytes. */
+    /** Recomputes and returns the estimated memory use, in bytes. */
     long weigh() {
         long sum = WEIGHT + key.length() + record.length() + 2L * agent.length();
         for (Bytes address : addresses.keySet()) {
@@ -141,7 +146,7 @@ final class Entry {
         return sum;
     }
 
-    /** What it weighed when last weighed. */
+    /** Returns the last computed estimate. */
     long weight() {
         return weight;
     }

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a {@link PeerBook} knows of a peer at one moment.
+ * A snapshot of the data that a {@link PeerBook} has about one peer.
  *
- * @param addresses without the peer's id, best first
- * @param key its public key, where it was proven
- * @param protocols what it says it answers to
- * @param agent what it says its program is; empty when not known
- * @param record its own signed word on its addresses, verified
- * @param latencyNs a round trip, averaged
- * @param connected whether there is a connection now
+ * @param addresses the peer's addresses without its id, best first
+ * @param key the peer's public key, if it has been verified
+ * @param protocols the protocols that the peer claims to support
+ * @param agent the peer's agent version, or an empty string if it is unknown
+ * @param record the peer's signed peer record, which has been verified
+ * @param latencyNs the smoothed RTT
+ * @param connected whether the peer is currently connected
  */
 public record KnownPeer(
         PeerId peer,
@@ -29,10 +29,10 @@ public record KnownPeer(
         OptionalLong latencyNs,
         boolean connected) {
     /**
-     * One address.
+     * One address of a peer.
      *
-     * @param untilNs when it ceases to hold
-     * @param failures attempts in a row that did not lead to the peer
+     * @param untilNs the expiry time
+     * @param failures the number of consecutive failed dials
      */
     public record Address(Multiaddr address, AddressKind kind, long untilNs, int failures) {}
 

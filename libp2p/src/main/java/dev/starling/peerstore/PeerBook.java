@@ -17,31 +17,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of other peers. For one thread; times are those of {@code Env.nowNs}. Everything has a limit, and what is
- * worth least goes first: peers that we have only heard of before those we have reached, and those not before connected
- * ones. Of the former, the oldest of whichever neighbourhood has told us most: so nobody can push out what others told.
+ * The peer store, which holds the addresses, keys and protocols of other peers. It is not thread-safe, and all times
+ * are on the {@code Env.nowNs} clock.
+ *
+ * <p>All contents are bounded. Peers that we have never reached are evicted before those that we have reached, and
+ * connected peers are never evicted. Among the former, the victim is the oldest entry from the network that has
+ * reported the most peers, so that one source cannot displace the entries of others.
  */
 public final class PeerBook {
-    /** As who has told of an address, where that may be anybody anywhere: it leads to public addresses only. */
+    /** A placeholder for an unknown source on the internet. Only public addresses are accepted from it. */
     public static final Optional<IpAddress> ANYBODY = Optional.of(IpAddress.parse("198.51.100.1"));
 
-    /** The longest agent kept, in characters. */
+    /** The maximum length of a stored agent version, in characters. */
     public static final int AGENT_CHARS_MAX = 256;
 
-    /** The longest protocol id kept, in characters. */
+    /** The maximum length of a stored protocol id, in characters. */
     public static final int PROTOCOL_CHARS_MAX = 256;
 
     private final PeerBookConfig config;
     private final Map<PeerId, Entry> entries = new LinkedHashMap<>();
-    /** Reached and not connected; the one that was connected longest ago stands first. */
+    /** The peers that were reached and are not connected now, least recently seen first. */
     private final Map<PeerId, Entry> met = new LinkedHashMap<>();
-    /** By who told us; the one told of longest ago stands first. */
+    /** The unverified peers by source network, each group with the least recently reported first. */
     private final Map<Optional<IpAddress>, Map<PeerId, Entry>> strangers = new LinkedHashMap<>();
 
     private int strangerCount;
     private long weight;
 
-    /** An empty book. */
+    /** Creates an empty peer store. */
     public PeerBook(PeerBookConfig config) {
         this.config = config;
     }
@@ -53,16 +56,19 @@ public final class PeerBook {
     // ---- addresses
 
     /**
-     * Whether an address may be taken from somebody: nobody makes us connect to what only we can reach. For names, to be
-     * asked again with what they resolve to.
+     * Returns whether an address may be accepted from the given source. The rule prevents a remote peer from making us
+     * dial hosts that only we can reach. A DNS name must be checked again after resolution.
      *
-     * @param teller the address from which the word came; empty: our own word
+     * @param teller the IP address of the source, or empty for local information
      */
     public static boolean acceptable(Multiaddr address, Optional<IpAddress> teller) {
         return ToldAddress.acceptable(address, teller);
     }
 
-    /** The {@link #acceptable} addresses without DNS names, for a caller that cannot apply the rule after resolution. */
+    /**
+     * Returns the {@link #acceptable} addresses without DNS names, for a caller that cannot apply the rule after
+     * resolution.
+     */
     public static List<Multiaddr> acceptableIpAddresses(List<Multiaddr> addresses, IpAddress teller) {
         return addresses.stream()
                 .filter(address -> address.endpoint().isPresent() && acceptable(address, Optional.of(teller)))
@@ -70,10 +76,10 @@ public final class PeerBook {
     }
 
     /**
-     * Somebody says that a peer can be reached here. Addresses that lead elsewhere or are not acceptable are left out.
+     * Adds unauthenticated addresses of a peer. Addresses that name another peer or are not acceptable are skipped.
      *
-     * @param teller the address from which the word came; empty: our own word
-     * @return how many were taken
+     * @param teller the IP address of the source, or empty for local information
+     * @return the number of addresses accepted
      */
     public int learned(PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> teller, long nowNs) {
         return take(peer, addresses, AddressKind.LEARNED, teller, nowNs);
@@ -100,7 +106,7 @@ public final class PeerBook {
                 if (known == null) {
                     entry.addresses.put(address.bytes(), new Entry.Known(kind, nowNs + lifeNs, 0));
                 } else if (known.failures == 0 || kind == AddressKind.CERTIFIED) {
-                    // Who repeats what has failed does not make it live longer.
+                    // Repeated reports do not extend the TTL of an address that has failed.
                     known.kind = kind.compareTo(known.kind) < 0 ? kind : known.kind;
                     known.untilNs = Math.max(known.untilNs, nowNs + lifeNs);
                 }
@@ -110,20 +116,20 @@ public final class PeerBook {
     }
 
     /**
-     * A peer's own signed word on its addresses; takes the place of the one before.
+     * Stores a signed peer record, which replaces the peer's previous one.
      *
-     * @param teller from whom it came, which need not be the peer itself
-     * @return false when it is not newer than what is known
-     * @throws IllegalArgumentException when it is not what it should be, or badly signed
+     * @param teller the IP address of the source, which need not be the peer itself
+     * @return false if the record is not newer than the stored one
+     * @throws IllegalArgumentException if the envelope is not a peer record or its signature is invalid
      */
     public boolean certified(SignedEnvelope envelope, Optional<IpAddress> teller, long nowNs) {
         return certified(envelope, PeerRecord.open(envelope), teller, nowNs);
     }
 
     /**
-     * The same where the envelope has been opened.
+     * Stores a signed peer record that the caller has already verified.
      *
-     * @param record what {@link PeerRecord#open} gave for it
+     * @param record the result of {@link PeerRecord#open} for the envelope
      */
     public boolean certified(SignedEnvelope envelope, PeerRecord record, Optional<IpAddress> teller, long nowNs) {
         Entry before = entries.get(record.peerId());
@@ -138,7 +144,8 @@ public final class PeerBook {
         change(record.peerId(), teller, nowNs, changed -> {
             changed.sequenced = true;
             changed.sequence = record.sequence();
-            // Of strangers only the addresses: anybody can make keys and records in any number.
+            // For unverified peers only the addresses are stored, because an attacker can generate any number of keys
+            // and records.
             changed.record = changed.stranger() ? Bytes.EMPTY : envelope.encoded();
             changed.addresses
                     .entrySet()
@@ -151,7 +158,7 @@ public final class PeerBook {
         return true;
     }
 
-    /** A dial has led to the peer. */
+    /** Records a successful dial. */
     public void reached(PeerId peer, Multiaddr address, long nowNs) {
         Optional<Multiaddr> bare = address.withoutPeerId();
         change(peer, Optional.empty(), nowNs, entry -> {
@@ -162,7 +169,7 @@ public final class PeerBook {
         });
     }
 
-    /** An attempt has not led to the peer. */
+    /** Records a failed dial. */
     public void failed(PeerId peer, Multiaddr address, long nowNs) {
         Entry entry = entries.get(peer);
         Entry.Known known =
@@ -179,7 +186,7 @@ public final class PeerBook {
         }
     }
 
-    /** The address leads to somebody else. */
+    /** Removes an address, for example because it leads to a different peer. */
     public void forget(PeerId peer, Multiaddr address) {
         Entry entry = entries.get(peer);
         if (entry != null) {
@@ -191,7 +198,7 @@ public final class PeerBook {
         }
     }
 
-    /** Where the peer may be reached, without its id: what has not failed first, then what is known best. */
+    /** Returns the peer's addresses without its id, ordered by fewest failures and then by most trusted source. */
     public List<Multiaddr> addresses(PeerId peer, long nowNs) {
         Entry entry = entries.get(peer);
         return entry == null
@@ -201,25 +208,25 @@ public final class PeerBook {
                         .toList();
     }
 
-    /** Whether this address has led to the peer. */
+    /** Returns whether a dial to this address has reached the peer. */
     public boolean confirmed(PeerId peer, Multiaddr address) {
         Entry entry = entries.get(peer);
         Entry.Known known = entry == null ? null : entry.known(address);
         return known != null && known.kind == AddressKind.CONFIRMED;
     }
 
-    // ---- what peers are
+    // ---- peer metadata
 
     /**
-     * There is a connection with the peer.
+     * Records that the peer is connected.
      *
-     * @param from its address as we see it
+     * @param from the peer's observed IP address
      */
     public void connected(PeerId peer, Optional<IpAddress> from, long nowNs) {
         change(peer, from, nowNs, entry -> entry.connected = true);
     }
 
-    /** There is none any more. */
+    /** Records that the peer's last connection has closed. */
     public void disconnected(PeerId peer, long nowNs) {
         Entry entry = entries.get(peer);
         if (entry == null || !entry.connected) {
@@ -236,12 +243,18 @@ public final class PeerBook {
         });
     }
 
-    /** A peer has proven its key. Ignored for peers that are neither connected nor were ever reached. */
+    /**
+     * Stores a peer's verified public key. The call is ignored for peers that are neither connected nor were ever
+     * reached.
+     */
     public void key(PeerId peer, PublicKey key, long nowNs) {
         update(peer, nowNs, entry -> entry.key = key.encoded());
     }
 
-    /** What a peer says it is. Ignored for peers that are neither connected nor were ever reached; shortened to the limits. */
+    /**
+     * Stores a peer's protocols and agent version, truncated to the limits. The call is ignored for peers that are
+     * neither connected nor were ever reached.
+     */
     public void identified(PeerId peer, List<String> protocols, Optional<String> agent, long nowNs) {
         List<String> kept = protocols.stream()
                 .filter(protocol -> protocol.length() <= PROTOCOL_CHARS_MAX)
@@ -255,7 +268,7 @@ public final class PeerBook {
         });
     }
 
-    /** A round trip was measured; averaged with weight 1/8, as TCP does (RFC 6298). */
+    /** Adds an RTT sample, which is smoothed with a weight of 1/8 as in TCP (RFC 6298). */
     public void latency(PeerId peer, long rttNs, long nowNs) {
         if (rttNs > 0) {
             update(
@@ -266,13 +279,13 @@ public final class PeerBook {
         }
     }
 
-    /** The averaged round trip. */
+    /** Returns the smoothed RTT, or empty if it has not been measured. */
     public OptionalLong latencyNs(PeerId peer) {
         Entry entry = entries.get(peer);
         return entry == null || entry.latencyNs == 0 ? OptionalLong.empty() : OptionalLong.of(entry.latencyNs);
     }
 
-    /** All that is known of a peer. */
+    /** Returns all data about a peer, or empty if the peer is unknown. */
     public Optional<KnownPeer> peer(PeerId peer, long nowNs) {
         return Optional.ofNullable(entries.get(peer)).map(entry -> view(entry, nowNs));
     }
@@ -295,17 +308,17 @@ public final class PeerBook {
                 entry.connected);
     }
 
-    /** Everybody in the book, in the order in which they came. */
+    /** Returns all peers in the store, in insertion order. */
     public List<PeerId> peers() {
         return List.copyOf(entries.keySet());
     }
 
-    /** How many peers are in the book. */
+    /** Returns the number of peers in the store. */
     public int size() {
         return entries.size();
     }
 
-    /** What all of it weighs, estimated, in bytes. */
+    /** Returns the estimated memory use of the store, in bytes. */
     public long bytes() {
         return weight;
     }
@@ -319,7 +332,7 @@ public final class PeerBook {
         }
     }
 
-    /** Changes an entry, which may be new, and then makes room. */
+    /** Changes or creates an entry, and then enforces the limits. */
     private void change(PeerId peer, Optional<IpAddress> teller, long nowNs, Consumer<Entry> change) {
         Entry entry = entries.get(peer);
         if (entry == null) {
@@ -332,7 +345,7 @@ public final class PeerBook {
         settle(entry);
     }
 
-    /** Puts an entry in, as far as there is room and it says anything. */
+    /** Inserts an entry and enforces the limits. An unverified peer without addresses is dropped instead. */
     private void settle(Entry entry) {
         if (entry.stranger() && entry.addresses.isEmpty()) {
             entries.remove(entry.peer);
@@ -347,7 +360,7 @@ public final class PeerBook {
         return ip.v4() ? ip.prefix() : new IpAddress(ip.high() & -1L << 32, 0, false);
     }
 
-    /** Puts an entry where it belongs, or takes it from there. */
+    /** Adds an entry to its eviction list and to the total size, or removes it from them. */
     void shelve(Entry entry, boolean in) {
         if (in) {
             entries.put(entry.peer, entry);
@@ -403,7 +416,7 @@ public final class PeerBook {
         return most == null ? null : most.values().iterator().next();
     }
 
-    /** Lets go of what holds no more; to be called now and then. */
+    /** Removes expired addresses and peers. The owner should call this periodically. */
     public void sweep(long nowNs) {
         for (Entry entry : List.copyOf(entries.values())) {
             if (entry.addresses.values().removeIf(known -> entry.over(known, nowNs))) {
@@ -418,22 +431,22 @@ public final class PeerBook {
         }
     }
 
-    // ---- keeping it
+    // ---- persistence
 
     /**
-     * What outlives the process: those reached first, the most recent first, as many as fit.
+     * Returns a snapshot for persistence. It contains as many peers as fit, with reached and recent peers first.
      *
-     * @param epochMs calendar time, from which the next life knows how long it was away
-     * @param bytesMax no more than that
+     * @param epochMs the wall-clock time, from which the next process run computes its downtime
+     * @param bytesMax the maximum size of the snapshot
      */
     public Bytes snapshot(long nowNs, long epochMs, int bytesMax) {
         return BookCodec.encode(this, nowNs, epochMs, bytesMax);
     }
 
     /**
-     * Adds what a snapshot holds, as far as there is room and it still holds.
+     * Adds the unexpired contents of a snapshot, within the limits.
      *
-     * @throws IllegalArgumentException when it is not a snapshot; nothing has been added then
+     * @throws IllegalArgumentException if the snapshot is invalid, in which case nothing is added
      */
     public void restore(Bytes snapshot, long nowNs, long epochMs) {
         for (Entry entry : BookCodec.decode(snapshot, config, nowNs, epochMs)) {
@@ -443,7 +456,7 @@ public final class PeerBook {
         }
     }
 
-    /** Those worth most first. */
+    /** Returns all entries, most valuable first. */
     List<Entry> byWorth() {
         List<Entry> all = new ArrayList<>();
         entries.values().stream().filter(entry -> entry.connected).forEach(all::add);

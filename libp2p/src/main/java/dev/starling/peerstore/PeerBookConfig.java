@@ -1,18 +1,19 @@
 package dev.starling.peerstore;
 
 /**
- * Every limit of a {@link PeerBook}. Times in nanoseconds.
+ * The limits of a {@link PeerBook}. Times are in nanoseconds.
  *
- * @param peersMax peers in all; those connected are never pushed out
- * @param strangersMax of these, peers that we have never reached ourselves
- * @param bytesMax what all that is stored may weigh, estimated
- * @param peerBytesMax of one peer; beyond it the worst addresses and the last protocols are left out
- * @param addressesMax of one peer; go stores 500
- * @param strangerAddressesMax of a peer that is not connected and was never reached; 64 as in go
- * @param protocolsMax of one peer; 1,024 as in go
- * @param failuresMax a told address is forgotten after so many failures without any success, one that has led to the peer
- *     after as many times as many; 3 (attack notes, 7.3)
- * @param life how long what is known holds
+ * @param peersMax the maximum number of peers; connected peers are never evicted
+ * @param strangersMax the maximum number of peers that we have never reached
+ * @param bytesMax the maximum estimated memory use of the store
+ * @param peerBytesMax the maximum estimated memory use of one peer; beyond it, the worst addresses and the last
+ *     protocols are dropped
+ * @param addressesMax the maximum number of addresses per peer; go-libp2p stores 500
+ * @param strangerAddressesMax the same limit for a peer that is not connected and was never reached; 64 as in go-libp2p
+ * @param protocolsMax the maximum number of protocols per peer; 1,024 as in go-libp2p
+ * @param failuresMax the number of consecutive failures after which an unconfirmed address is removed; 3 by default. A
+ *     confirmed address is removed after the square of this number
+ * @param life the TTLs
  */
 public record PeerBookConfig(
         int peersMax,
@@ -27,7 +28,7 @@ public record PeerBookConfig(
     private static final long MINUTE = 60_000_000_000L;
     private static final long HOUR = 60 * MINUTE;
 
-    /** For a process with 128 MB of heap. */
+    /** Limits that suit a process with a 128 MB heap. */
     public static final PeerBookConfig DEFAULT =
             new PeerBookConfig(10_000, 5_000, 16L << 20, 64 << 10, 500, 64, 1024, 3, Life.DEFAULT);
 
@@ -43,18 +44,22 @@ public record PeerBookConfig(
                 || strangerAddressesMax > addressesMax
                 || protocolsMax < 0
                 || failuresMax < 1) {
-            throw new IllegalArgumentException("a book of peers has room for one peer with one address at least");
+            throw new IllegalArgumentException(
+                    "invalid peer store limits: they must allow at least one peer with one address and "
+                            + Entry.BYTES_MIN
+                            + " bytes, and the limits for unreached peers must not exceed the general ones");
         }
     }
 
     /**
-     * How long an address holds.
+     * The TTLs of the peer store.
      *
-     * @param confirmedNs one that has led to the peer, from the moment it last did; while connected it holds for ever
-     * @param certifiedNs one that the peer has signed
-     * @param learnedNs one that somebody has told us; 1 h as in go and js
-     * @param failedNs at most so long after a failure, unless it led to the peer before
-     * @param peerNs what else is known of a peer, after it was last connected; 30 days (attack notes, 7.3)
+     * @param confirmedNs the TTL of an address after it last led to the peer; it does not expire while the peer is
+     *     connected
+     * @param certifiedNs the TTL of an address from a signed peer record
+     * @param learnedNs the TTL of an unauthenticated address; 1 h as in go-libp2p and js-libp2p
+     * @param failedNs the maximum remaining TTL of an unconfirmed address after a failed dial
+     * @param peerNs the TTL of a peer's other data after it was last connected; 30 days by default
      */
     public record Life(long confirmedNs, long certifiedNs, long learnedNs, long failedNs, long peerNs) {
         static final Life DEFAULT = new Life(7 * 24 * HOUR, 24 * HOUR, HOUR, 10 * MINUTE, 30 * 24 * HOUR);
@@ -62,12 +67,12 @@ public record PeerBookConfig(
         /** Checks the bounds. */
         public Life {
             if (confirmedNs < 1 || certifiedNs < 1 || learnedNs < 1 || failedNs < 1 || peerNs < 1) {
-                throw new IllegalArgumentException("what is known holds for a while");
+                throw new IllegalArgumentException("all TTLs of the peer store must be positive");
             }
         }
     }
 
-    /** The same with other numbers of peers. */
+    /** Returns a copy with the given limits on all peers and on peers that were never reached. */
     public PeerBookConfig peers(int all, int strangers) {
         return new PeerBookConfig(
                 all,
@@ -81,7 +86,7 @@ public record PeerBookConfig(
                 life);
     }
 
-    /** The same with another weight. */
+    /** Returns a copy with the given memory limit. */
     public PeerBookConfig bytesMax(long value) {
         return new PeerBookConfig(
                 peersMax,

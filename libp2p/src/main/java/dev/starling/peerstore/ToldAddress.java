@@ -6,16 +6,22 @@ import dev.starling.encoding.Multiaddr;
 import java.util.Optional;
 
 /**
- * Which addresses we take from others (attack notes, 8.4): whoever could make us connect to anything could use us to reach
- * what only we can reach. So a peer on the public network tells us public addresses, one on a private network also private
- * ones, and only one on this machine tells us of this machine. Well-known services are nobody's peer.
+ * Decides which addresses are accepted from other peers. Without this filter, an attacker could make us dial hosts that
+ * only we can reach (server-side request forgery).
+ *
+ * <p>A peer on the internet may report public addresses, a peer on a private network may also report private ones, and
+ * only a peer on this machine may report loopback addresses. Well-known ports other than 80 and 443 are rejected.
  */
 final class ToldAddress {
     private static final int FIRST_FREE_PORT = 1024;
 
     private ToldAddress() {}
 
-    /** @param teller whose word it is, as we see him; empty: our own */
+    /**
+     * Returns whether the address may be accepted.
+     *
+     * @param teller the observed IP address of the source, or empty for local information
+     */
     static boolean acceptable(Multiaddr address, Optional<IpAddress> teller) {
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isEmpty()) {
@@ -49,12 +55,15 @@ final class ToldAddress {
         return isOfLabs(ip) ? isOfLabs(from) : !special(ip);
     }
 
-    /** 198.18/15 (RFC 2544), of which labs make their internet: peers live there for those who are there themselves. */
+    /**
+     * Tests for the benchmarking range 198.18/15 (RFC 2544), which labs use as their internet. It is accepted only from
+     * sources in the same range.
+     */
     private static boolean isOfLabs(IpAddress ip) {
         return ip.v4() && ip.ipv4() >>> 17 == 0xc612 >>> 1;
     }
 
-    /** Blocks for documentation and protocols of their own (RFC 6890), where no peer lives. */
+    /** Tests for the documentation and protocol assignment blocks (RFC 6890), which contain no peers. */
     private static boolean special(IpAddress ip) {
         if (!ip.v4()) {
             return ip.high() >>> 32 == 0x20010db8L;

@@ -1,6 +1,6 @@
 /**
- * What a peer knows of other peers: where they can be reached and for how long that holds, what they speak, who they have
- * proven to be. A plain class without clock or disk; see {@link dev.starling.peerstore.PeerBook}.
+ * The peer store: the addresses of other peers with their expiry times, their protocols and their verified keys. It has
+ * no clock and does no I/O; see {@link dev.starling.peerstore.PeerBook}.
  */
 @NullMarked
 package dev.starling.peerstore;

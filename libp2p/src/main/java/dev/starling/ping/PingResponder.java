@@ -7,22 +7,22 @@ import dev.starling.core.Machine;
 import java.nio.ByteBuffer;
 
 /**
- * Sends each 32 bytes back, whole ones only. Ends when the other side does; gives up on one that says nothing for {@link
- * #IDLE_NS}.
+ * The responder of the ping protocol, which echoes each complete block of 32 bytes. It closes the stream when the
+ * remote peer does, and fails it after {@link #IDLE_NS} without input.
  */
 public final class PingResponder implements Machine<LayerInput, LayerOutput<Void>> {
     public static final String PROTOCOL = "/ipfs/ping/1.0.0";
 
-    /** Bytes of one ping. */
+    /** The size of one ping, in bytes. */
     public static final int PING_BYTES = 32;
 
-    /** A minute, as go allows. */
+    /** The idle timeout of one minute, as in go-libp2p. */
     public static final long IDLE_NS = 60_000_000_000L;
 
     private final ByteBuffer block = ByteBuffer.allocate(PING_BYTES);
     private long deadlineNs = Env.NEVER;
 
-    /** Of one stream. */
+    /** Creates the responder for one stream. */
     public PingResponder() {}
 
     @Override
@@ -36,7 +36,8 @@ public final class PingResponder implements Machine<LayerInput, LayerOutput<Void
             case LayerInput.Begin() -> deadlineNs = env.nowNs() + IDLE_NS;
             case LayerInput.FromBelow(ByteBuffer data) -> echo(data, env);
             case LayerInput.EndAbove() -> {}
-            case LayerInput.FromAbove from -> throw new IllegalArgumentException("nothing is sent this way: " + from);
+            case LayerInput.FromAbove from ->
+                throw new IllegalArgumentException("a ping stream does not carry application data: " + from);
             case LayerInput.EndBelow() -> {
                 deadlineNs = Env.NEVER;
                 env.out(new LayerOutput.End<>());

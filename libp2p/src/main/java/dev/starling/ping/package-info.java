@@ -1,6 +1,7 @@
 /**
- * Ping (libp2p specs, ping/ping.md, {@code /ipfs/ping/1.0.0}): 32 random bytes there and back, again and again, until the
- * opener half-closes. Here the answering side; the asking side is {@code Connection.ping}.
+ * The ping protocol (libp2p specs, ping/ping.md, {@code /ipfs/ping/1.0.0}). The responder echoes blocks of 32 random
+ * bytes until the initiator half-closes the stream. This package contains the responder; the initiator is
+ * {@code Connection.ping}.
  */
 @NullMarked
 package dev.starling.ping;

@@ -1,22 +1,23 @@
 package dev.starling.relay;
 
 /**
- * How much a relay carries for one connection.
+ * The limits that a relay applies to one circuit.
  *
- * @param seconds how long; 0 for no limit
- * @param bytes how much in each direction; 0 for no limit
+ * @param seconds the maximum duration; 0 for no limit
+ * @param bytes the maximum amount of data in each direction; 0 for no limit
  */
 public record CircuitLimit(long seconds, long bytes) {
-    /** Without any. */
+    /** No limits. */
     public static final CircuitLimit NONE = new CircuitLimit(0, 0);
 
     public CircuitLimit {
         if (seconds < 0 || bytes < 0) {
-            throw new IllegalArgumentException("a limit is 0 or more: " + seconds + " s, " + bytes + " bytes");
+            throw new IllegalArgumentException(
+                    "circuit limits must not be negative: " + seconds + " s, " + bytes + " bytes");
         }
     }
 
-    /** Whether there is one at all. */
+    /** Returns whether the duration or the data is limited. */
     public boolean limited() {
         return seconds > 0 || bytes > 0;
     }

@@ -9,26 +9,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom a relay serves: reservations and the connections that it carries, each within the limits, so that nobody uses up what is
- * there for all. Used by one thread.
+ * The admission control of a relay. It tracks reservations and circuits and enforces their limits, so that no peer can
+ * exhaust the relay's shared resources. This class is not thread-safe.
  */
 public final class RelayBook {
     private static final long SECOND = 1_000_000_000L;
-    /** For a place, as rust has it: one request in two minutes, thirty at once. */
+    /**
+     * The rate limit for one peer's reservation requests, as in rust-libp2p: one every two minutes, with a burst of
+     * thirty.
+     */
     private static final int REQUESTS_OF_PEER = 30;
 
     private static final long REQUEST_OF_PEER_NS = 120 * SECOND;
-    /** For new places from one network, in which many peers may be. */
+    /** The rate limit for new reservations from one network, which may contain many peers. */
     private static final int REQUESTS_OF_IP = 240;
 
     private static final long REQUEST_OF_IP_NS = 15 * SECOND;
 
-    /** Calls at once, and then one a second: whoever joins a group calls all its members. */
+    /**
+     * The burst size for one peer's CONNECT requests, which are limited to one per second. A peer that joins a group
+     * connects to all its members.
+     */
     private static final int CALLS_OF_PEER = 128;
-    /** One network may call as often as so many peers. */
+    /** One network may send as many CONNECT requests as this number of peers. */
     private static final int CALLERS_OF_IP = 32;
 
-    /** A connection that is carried, and the {@link #site} of its caller. */
+    /** A relayed connection, with the {@link #site} of its initiator. */
     private record Call(PeerId from, Optional<IpAddress> site, PeerId to) {}
 
     private final RelayLimits limits;
@@ -39,13 +45,13 @@ public final class RelayBook {
     private final RateTable<IpAddress> callsOfIps;
     private final List<Call> calls = new ArrayList<>();
 
-    /** Serves nobody yet. */
+    /** Creates a table without reservations or circuits. */
     public RelayBook(RelayLimits limits) {
         this.limits = limits;
         int capacity = Math.max(1, limits.reservations());
         reservations = new ExpiringMap<>(capacity);
-        // The rates leave room for all that the limits permit: short reservations, and full offices that come back
-        // together.
+        // The rates must allow everything that the limits permit: short reservations, and a full office that reconnects
+        // at once.
         long requestNs = Math.min(REQUEST_OF_PEER_NS, limits.reservationSeconds() * SECOND / 4);
         long atOnce = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsOfIp(), capacity));
         ratesOfPeers = new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity);
@@ -58,7 +64,10 @@ public final class RelayBook {
         return from.isPresent() && !rates.take(from.get().prefix(), 1, nowNs);
     }
 
-    /** What counts as one address: in IPv6 everybody has a whole /64. */
+    /**
+     * Returns the unit that counts as one address. For IPv6 this is the /64 prefix, because one host controls all its
+     * addresses.
+     */
     private static Optional<IpAddress> site(Optional<IpAddress> from) {
         return from.map(ip -> ip.v4() ? ip : ip.prefix());
     }
@@ -66,7 +75,7 @@ public final class RelayBook {
     /**
      * Grants or renews a reservation.
      *
-     * @param from the address that the peer comes from
+     * @param from the peer's IP address
      */
     public RelayStatus reserve(PeerId peer, Optional<IpAddress> from, long nowNs) {
         reservations.expire(nowNs);
@@ -89,23 +98,23 @@ public final class RelayBook {
         return same[0] >= limits.reservationsOfIp();
     }
 
-    /** Whether this peer can be reached by way of us. */
+    /** Returns whether the peer has a reservation. */
     public boolean reserved(PeerId peer, long nowNs) {
         return reservations.contains(peer, nowNs);
     }
 
-    /** How many can. */
+    /** Returns the number of reservations. */
     public int reservations(long nowNs) {
         reservations.expire(nowNs);
         return reservations.size();
     }
 
-    /** The last connection with a peer has gone: its reservation ends with it. */
+    /** Ends a peer's reservation, because its last connection has closed. */
     public void gone(PeerId peer, long nowNs) {
         reservations.remove(peer, nowNs);
     }
 
-    /** Begins to carry a connection, which {@link #closed} ends, if it is OK. */
+    /** Admits a circuit. If the result is OK, the caller must call {@link #closed} when the circuit ends. */
     public RelayStatus open(PeerId from, Optional<IpAddress> ip, PeerId to, long nowNs) {
         if (!reserved(to, nowNs)) {
             return RelayStatus.NO_RESERVATION;
@@ -130,7 +139,10 @@ public final class RelayBook {
                 >= limits.circuitsOfPeer();
     }
 
-    /** Peer ids cost nothing, so it is each address that leaves room for others: at the relay, and at whoever it calls. */
+    /**
+     * Returns whether the initiator's address already has its maximum share of circuits, in total or to this target.
+     * Peer ids are free to create, so the limit applies per address.
+     */
     private boolean crowdsOut(Call wanted) {
         List<Call> same = calls.stream()
                 .filter(call -> call.site.isPresent() && call.site.equals(wanted.site))
@@ -143,7 +155,7 @@ public final class RelayBook {
         return all - all / 4;
     }
 
-    /** A connection that was carried is over. */
+    /** Releases a circuit that has ended. */
     public void closed(PeerId from, PeerId to) {
         calls.stream()
                 .filter(call -> call.from.equals(from) && call.to.equals(to))
@@ -151,7 +163,7 @@ public final class RelayBook {
                 .ifPresent(calls::remove);
     }
 
-    /** How many connections are carried. */
+    /** Returns the number of open circuits. */
     public int circuits() {
         return calls.size();
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two encodings of a {@link RelayMessage}:
+ * The two encodings of a {@link RelayMessage}.
  *
  * <pre>
  *   HopMessage   {1 type (0 RESERVE, 1 CONNECT, 2 STATUS), 2 peer, 3 reservation, 4 limit, 5 status}
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public enum RelayCodec {
-    /** Spoken with a relay. */
+    /** The hop protocol, between a client and the relay. */
     HOP("/libp2p/circuit/relay/0.2.0/hop", List.of(RESERVE, CONNECT, STATUS), 3, 4, 5),
-    /** Spoken by a relay with the peer that is called. */
+    /** The stop protocol, between the relay and the target of a circuit. */
     STOP("/libp2p/circuit/relay/0.2.0/stop", List.of(CONNECT, STATUS), 0, 3, 4);
 
-    /** The longest message that others accept, in bytes. */
+    /** The maximum message size that other implementations accept, in bytes. */
     public static final int MESSAGE_BYTES_MAX = 4096;
 
     private static final int ADDRESSES_MAX = 32;
@@ -38,7 +38,7 @@ public enum RelayCodec {
 
     private final String protocol;
 
-    @SuppressWarnings("ImmutableEnumChecker") // from List.of
+    @SuppressWarnings("ImmutableEnumChecker") // The list comes from List.of.
     private final List<RelayMessage.Kind> kinds;
 
     private final int reservationField;
@@ -53,12 +53,12 @@ public enum RelayCodec {
         statusField = status;
     }
 
-    /** The protocol id of the streams on which it is spoken. */
+    /** Returns the protocol id. */
     public String protocol() {
         return protocol;
     }
 
-    /** The encoded message, without its length before it. */
+    /** Encodes a message, without a length prefix. */
     public Bytes encode(RelayMessage message) {
         ProtoWriter out = new ProtoWriter().number(1, kinds.indexOf(message.kind()));
         message.peer().ifPresent(peer -> {
@@ -87,9 +87,9 @@ public enum RelayCodec {
     }
 
     /**
-     * Reads a message.
+     * Decodes a message.
      *
-     * @throws IllegalArgumentException when it is none of this kind
+     * @throws IllegalArgumentException if the bytes are not a valid message of this protocol
      */
     public RelayMessage decode(Bytes encoded) {
         RelayMessage.@Nullable Kind kind = null;
@@ -114,17 +114,17 @@ public enum RelayCodec {
             }
         }
         if (kind == null) {
-            throw new IllegalArgumentException("a message of a relay does not say what it is");
+            throw new IllegalArgumentException("the relay message has no type");
         }
         if (kind == CONNECT && peer.isEmpty()) {
-            throw new IllegalArgumentException("a CONNECT names no peer");
+            throw new IllegalArgumentException("the CONNECT message names no peer");
         }
         return new RelayMessage(kind, peer, addresses, reservation, limit, kind == STATUS ? status : RelayStatus.OK);
     }
 
     private RelayMessage.Kind kind(long number) {
         if (number < 0 || number >= kinds.size()) {
-            throw new IllegalArgumentException("no message of " + protocol + " has the type " + number);
+            throw new IllegalArgumentException("unknown message type " + number + " in " + protocol);
         }
         return kinds.get((int) number);
     }
@@ -156,18 +156,18 @@ public enum RelayCodec {
         return new Reservation(expires, addresses, voucher);
     }
 
-    /** Addresses of kinds that are not understood here cannot be told to others either. */
+    /** Decodes and adds an address. An unsupported one is skipped, because it could not be advertised. */
     private static void address(Bytes binary, List<Multiaddr> addresses) {
         if (addresses.size() < ADDRESSES_MAX && !binary.isEmpty() && binary.length() <= Multiaddr.BYTES_MAX) {
             try {
                 addresses.add(Multiaddr.of(binary));
             } catch (IllegalArgumentException unknown) {
-                // The others are none the worse for it.
+                // The other addresses are still usable.
             }
         }
     }
 
-    /** Nobody is let in or kept out by it, so one that cannot be read is none. */
+    /** Decodes a voucher. Vouchers are advisory, so a malformed one is treated as absent. */
     private static Optional<SignedEnvelope> voucher(Bytes encoded) {
         try {
             return Optional.of(SignedEnvelope.of(encoded));
@@ -186,7 +186,7 @@ public enum RelayCodec {
                 default -> in.skip();
             }
         }
-        // Beyond 2^63 is as good as none.
+        // A limit of 2^63 or more is treated as no limit.
         return new CircuitLimit(Math.max(0, seconds), Math.max(0, bytes));
     }
 }

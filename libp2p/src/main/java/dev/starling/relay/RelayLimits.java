@@ -1,15 +1,15 @@
 package dev.starling.relay;
 
 /**
- * What a relay gives away.
+ * The resource limits of a relay.
  *
- * @param reservationSeconds how long a reservation holds before it has to be renewed
- * @param reservations how many at once
- * @param reservationsOfIp how many of them from one address, behind which a whole office may sit
- * @param circuits how many connections are carried at once
- * @param circuitsOfPeer how many of them begin or end at one peer
- * @param circuit how much is carried for one connection
- * @param bytesPerSecond how much of what one peer sends is carried in a second, over all its connections; 0 for no limit
+ * @param reservationSeconds the TTL of a reservation, within which it must be renewed
+ * @param reservations the maximum number of reservations
+ * @param reservationsOfIp the maximum number of reservations from one IP address, which a whole office may share
+ * @param circuits the maximum number of concurrent circuits
+ * @param circuitsOfPeer the maximum number of circuits that begin or end at one peer
+ * @param circuit the duration and data limits of each circuit
+ * @param bytesPerSecond the rate limit for the data that one peer sends over all its circuits; 0 for no limit
  */
 public record RelayLimits(
         long reservationSeconds,
@@ -20,8 +20,8 @@ public record RelayLimits(
         CircuitLimit circuit,
         long bytesPerSecond) {
     /**
-     * For a public relay: an hour at a time for a thousand peers; two minutes and 128 KiB for a connection, as go, rust and js have
-     * it, which is enough to agree on a direct one.
+     * The limits for a public relay: one-hour reservations for about a thousand peers. A circuit is limited to two
+     * minutes and 128 KiB, as in go-libp2p, rust-libp2p and js-libp2p, which is enough for hole punching.
      */
     public static final RelayLimits DEFAULT =
             new RelayLimits(3600, 1024, 64, 1024, 16, new CircuitLimit(120, 128 << 10), 0);
@@ -33,19 +33,21 @@ public record RelayLimits(
                 || circuits < 0
                 || circuitsOfPeer < 1
                 || bytesPerSecond < 0) {
-            throw new IllegalArgumentException("a reservation holds 60 seconds or more, and limits are 1 or more: "
-                    + reservationSeconds + " s, " + reservations + ", " + reservationsOfIp + ", " + circuits + ", "
-                    + circuitsOfPeer + ", " + bytesPerSecond + " B/s");
+            throw new IllegalArgumentException(
+                    "invalid relay limits: reservations must last at least 60 s, the limits per address and per peer must be at least 1, and no limit may be negative: "
+                            + reservationSeconds + " s, " + reservations + ", " + reservationsOfIp + ", " + circuits
+                            + ", "
+                            + circuitsOfPeer + ", " + bytesPerSecond + " B/s");
         }
     }
 
-    /** The same with another limit for each connection. */
+    /** Returns a copy with the given limits for each circuit. */
     public RelayLimits circuit(CircuitLimit value) {
         return new RelayLimits(
                 reservationSeconds, reservations, reservationsOfIp, circuits, circuitsOfPeer, value, bytesPerSecond);
     }
 
-    /** The same with another rate for each peer. */
+    /** Returns a copy with the given rate limit for each peer. */
     public RelayLimits bytesPerSecond(long value) {
         return new RelayLimits(
                 reservationSeconds, reservations, reservationsOfIp, circuits, circuitsOfPeer, circuit, value);

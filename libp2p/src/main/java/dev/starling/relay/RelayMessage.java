@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is said on the streams of a relay: {@code HopMessage} towards the relay and {@code StopMessage} from it, which differ in
- * numbers only ({@link RelayCodec}).
+ * A circuit relay message. It represents both {@code HopMessage}, exchanged with the relay, and {@code StopMessage},
+ * exchanged with the target. They differ only in their numbering ({@link RelayCodec}).
  *
- * @param kind what it is
- * @param peer whom it is about
- * @param addresses where that peer may be reached
- * @param reservation of an answer to RESERVE
- * @param limit what the relay carries at most
- * @param status of an answer; OK in others, where it says nothing
+ * @param kind the message type
+ * @param peer the peer at the other end of the circuit
+ * @param addresses that peer's addresses
+ * @param reservation the reservation in a response to RESERVE
+ * @param limit the limits of the circuit
+ * @param status the status of a response; in requests it is OK and has no meaning
  */
 public record RelayMessage(
         Kind kind,
@@ -27,35 +27,35 @@ public record RelayMessage(
         addresses = List.copyOf(addresses);
     }
 
-    /** The kinds of messages. */
+    /** The message types. */
     public enum Kind {
         RESERVE,
         CONNECT,
         STATUS
     }
 
-    /** Asks a relay to be reachable by way of it. */
+    /** Returns a request for a reservation. */
     public static RelayMessage reserve() {
         return new RelayMessage(
                 Kind.RESERVE, Optional.empty(), List.of(), Optional.empty(), CircuitLimit.NONE, RelayStatus.OK);
     }
 
     /**
-     * To a relay: connect me with this peer. From a relay: this peer wants to be connected.
+     * Returns a CONNECT. In the hop protocol, {@code peer} is the target; in the stop protocol, it is the initiator.
      *
-     * @param limit what the relay will carry; a client names none
-     * @param addresses from where the relay has the peer; a client names none
+     * @param limit the limits of the circuit, which only the relay sets
+     * @param addresses the initiator's address as the relay observes it; a client passes an empty list
      */
     public static RelayMessage connect(PeerId peer, CircuitLimit limit, List<Multiaddr> addresses) {
         return new RelayMessage(Kind.CONNECT, Optional.of(peer), addresses, Optional.empty(), limit, RelayStatus.OK);
     }
 
-    /** An answer. */
+    /** Returns a STATUS response. */
     public static RelayMessage answer(RelayStatus status, CircuitLimit limit) {
         return new RelayMessage(Kind.STATUS, Optional.empty(), List.of(), Optional.empty(), limit, status);
     }
 
-    /** A granted reservation. */
+    /** Returns a response that grants a reservation. */
     public static RelayMessage granted(Reservation reservation, CircuitLimit limit) {
         return new RelayMessage(
                 Kind.STATUS, Optional.empty(), List.of(), Optional.of(reservation), limit, RelayStatus.OK);

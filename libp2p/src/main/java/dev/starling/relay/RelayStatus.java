@@ -2,7 +2,7 @@ package dev.starling.relay;
 
 import java.util.Locale;
 
-/** What a relay answers, or the one that is called by way of it (circuit-v2.md, status codes). */
+/** The status in a response from a relay or from the target of a circuit (circuit-v2.md, status codes). */
 public enum RelayStatus {
     OK(100),
     RESERVATION_REFUSED(200),
@@ -12,7 +12,7 @@ public enum RelayStatus {
     NO_RESERVATION(204),
     MALFORMED_MESSAGE(400),
     UNEXPECTED_MESSAGE(401),
-    /** A number that this version does not know, or none at all. */
+    /** The status is absent, or its number is unknown to this implementation. */
     UNKNOWN(0);
 
     private final int number;
@@ -21,25 +21,25 @@ public enum RelayStatus {
         this.number = number;
     }
 
-    /** As it stands in a message. */
+    /** Returns the number on the wire. */
     public int number() {
         return number;
     }
 
-    /** For counters: {@code no-reservation}. */
+    /** Returns the name used in counters, such as {@code no-reservation}. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** For people: what it means and the code, by which it is found in documents. */
+    /** Returns a human-readable description, followed by the code under which the documentation lists it. */
     public String text() {
         String meaning = switch (this) {
-            case RESERVATION_REFUSED -> "the relay gives this peer no place";
-            case RESOURCE_LIMIT_EXCEEDED -> "the relay has no room for more";
-            case PERMISSION_DENIED -> "it is not allowed";
+            case RESERVATION_REFUSED -> "the relay refused the reservation";
+            case RESOURCE_LIMIT_EXCEEDED -> "the relay has reached a resource limit";
+            case PERMISSION_DENIED -> "the request is not allowed";
             case CONNECTION_FAILED -> "the relay cannot reach the peer";
-            case NO_RESERVATION -> "the relay does not know the peer, or no longer";
-            case OK, MALFORMED_MESSAGE, UNEXPECTED_MESSAGE, UNKNOWN -> "the answer was";
+            case NO_RESERVATION -> "the peer has no reservation on the relay";
+            case OK, MALFORMED_MESSAGE, UNEXPECTED_MESSAGE, UNKNOWN -> "unexpected relay status";
         };
         return meaning + " (" + code() + ")";
     }

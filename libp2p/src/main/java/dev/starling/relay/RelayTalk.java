@@ -10,22 +10,22 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * One stream of a relay: each side says one message, with its length before it, and from then on the bytes pass as they are. What
- * follows the message at once belongs to them already.
+ * One hop or stop stream of circuit relay v2. Each side sends one length-prefixed message, and all further bytes pass
+ * through unchanged. This includes bytes that directly follow the message.
  */
 public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMessage>> {
-    /** How long the other side may take for its message: a relay has to reach somebody first. */
+    /** The timeout for the remote peer's message. It allows for the time that the relay needs to reach the target. */
     public static final long TIMEOUT_NS = 30_000_000_000L;
 
-    /** How long whoever was refused may hold the stream. */
+    /** The time for which a rejected requester may hold the stream open. */
     private static final long REFUSED_NS = 5_000_000_000L;
 
     private final RelayCodec codec;
     private final Optional<RelayMessage> question;
-    /** What whoever asks is answered at once; empty where somebody else has to decide. */
+    /** The status that is sent immediately in response to a request, or empty if the owner decides. */
     private final Optional<RelayStatus> answer;
 
-    /** Whether bytes leave before the answer is there. */
+    /** Whether data may be sent before the response has arrived. */
     private final boolean early;
 
     private final LengthPrefixed messages = new LengthPrefixed(RelayCodec.MESSAGE_BYTES_MAX);
@@ -41,35 +41,45 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         this.answer = answer;
     }
 
-    /** Says this and waits for the answer; one that is not OK fails with {@code relay-} and its code. */
+    /**
+     * Creates a requester that sends the message and waits for the response. A status other than OK fails the stream
+     * with the code {@code relay-} followed by the status code.
+     */
     public static RelayTalk asking(RelayCodec codec, RelayMessage question) {
         return new RelayTalk(codec, Optional.of(question), Optional.empty(), /* early= */ false);
     }
 
     /**
-     * As {@link #asking}, but ready at once, with the question: what is said on the connection to come follows it without waiting, and
-     * the relay passes it on when somebody is there. Saves a round trip to the other end.
+     * Creates a requester like {@link #asking} that is ready immediately, with the request as its result. The circuit's
+     * first bytes follow the request without waiting, and the relay forwards them once the target has accepted. This
+     * saves a round trip to the target.
      */
     public static RelayTalk calling(RelayCodec codec, RelayMessage question) {
         return new RelayTalk(codec, Optional.of(question), Optional.empty(), /* early= */ true);
     }
 
-    /** Waits to be asked; the answer, made by {@link #framed}, is the first that comes from above. */
+    /**
+     * Creates a responder that waits for a request. The owner's first write must be the response, encoded by
+     * {@link #framed}.
+     */
     public static RelayTalk answering(RelayCodec codec) {
         return new RelayTalk(codec, Optional.empty(), Optional.empty(), /* early= */ false);
     }
 
-    /** Waits to be asked and answers this; OK to a CONNECT makes the stream a connection. */
+    /**
+     * Creates a responder that replies with a fixed status. OK in response to a CONNECT turns the stream into a
+     * circuit.
+     */
     public static RelayTalk answering(RelayCodec codec, RelayStatus answer) {
         return new RelayTalk(codec, Optional.empty(), Optional.of(answer), /* early= */ false);
     }
 
-    /** A message as it stands on the wire. */
+    /** Encodes a message with its length prefix. */
     public static ByteBuffer framed(RelayCodec codec, RelayMessage message) {
         return LengthPrefixed.framed(codec.encode(message));
     }
 
-    /** What the other side has named as the limit, before anything that follows its message goes up. */
+    /** Returns the limits in the remote peer's message. They are set before any following bytes are passed up. */
     public CircuitLimit limit() {
         return limit;
     }
@@ -97,12 +107,15 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
             case LayerInput.EndBelow() -> {
                 deadlineNs = Env.NEVER;
                 if (!agreed && !refused) {
-                    fail("relay-ended-early", "the other side ended the stream before it had answered", env);
+                    fail(
+                            "relay-ended-early",
+                            "the remote peer closed the relay stream before sending its message",
+                            env);
                 }
             }
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail("relay-timeout", "the other side did not answer in time", env);
+                    fail("relay-timeout", "the remote peer did not send its relay message in time", env);
                 }
             }
         }
@@ -131,7 +144,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         if (question.isPresent() && said.status() != RelayStatus.OK) {
             fail("relay-" + said.status().code(), said.status().text(), env);
         } else if (question.isPresent() && said.kind() != RelayMessage.Kind.STATUS) {
-            fail("relay-no-answer", "the answer was no answer but " + said.kind(), env);
+            fail("relay-no-answer", "expected a STATUS response but received " + said.kind(), env);
         } else if (answer.isPresent() && said.kind() != RelayMessage.Kind.CONNECT) {
             refuse(RelayStatus.UNEXPECTED_MESSAGE, env);
         } else if (answer.isPresent() && answer.get() != RelayStatus.OK) {
@@ -151,7 +164,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         env.out(new LayerOutput.Down<>(framed(codec, RelayMessage.answer(status, CircuitLimit.NONE))));
     }
 
-    /** The stream ends once whoever asked has read the answer. */
+    /** Sends an error status and half-closes the stream, so that the requester can still read the response. */
     private void refuse(RelayStatus status, Env<? super LayerOutput<RelayMessage>> env) {
         refused = true;
         deadlineNs = env.nowNs() + REFUSED_NS;
@@ -159,7 +172,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         env.out(new LayerOutput.End<>());
     }
 
-    /** Whoever asks is told what was wrong; whoever answers so is not worth a word. */
+    /** Handles a malformed message. A malformed request gets an error status; a malformed response fails the stream. */
     private void malformed(String reason, Env<? super LayerOutput<RelayMessage>> env) {
         if (question.isPresent()) {
             fail("relay-malformed", reason, env);

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A relay's word that it carries connections to somebody.
+ * A relay reservation: the relay's promise to forward connections to a peer.
  *
- * @param expiresAtS when it ends, in seconds since 1970 by the relay's clock
- * @param addresses the relay's own, with its peer id at their end
- * @param voucher the same, signed by the relay: {@code {1 relay, 2 peer, 3 expires}}; advisory, so it is handed on unread
+ * @param expiresAtS the expiry time, in seconds since 1970 on the relay's clock
+ * @param addresses the relay's addresses, each ending in its peer id
+ * @param voucher the reservation signed by the relay: {@code {1 relay, 2 peer, 3 expires}}. It is advisory, and is
+ *     passed on without verification
  */
 public record Reservation(long expiresAtS, List<Multiaddr> addresses, Optional<SignedEnvelope> voucher) {
-    /** What the signature of a voucher is for (circuit-v2.md, reservation vouchers). */
+    /** The domain separation string of a voucher's signature (circuit-v2.md, reservation vouchers). */
     public static final String VOUCHER_DOMAIN = "libp2p-relay-rsvp";
 
     private static final Bytes VOUCHER_TYPE = Bytes.of((byte) 3, (byte) 2);
@@ -26,7 +27,7 @@ public record Reservation(long expiresAtS, List<Multiaddr> addresses, Optional<S
         addresses = List.copyOf(addresses);
     }
 
-    /** One that this relay grants to a peer. */
+    /** Creates a reservation that this relay grants to a peer, with a signed voucher. */
     public static Reservation granted(Identity relay, PeerId peer, long expiresAtS, List<Multiaddr> addresses) {
         Bytes payload = new ProtoWriter()
                 .bytes(1, relay.peerId().bytes())

@@ -1,15 +1,15 @@
 /**
- * Circuit relay v2 (libp2p specs, relay/circuit-v2.md): who cannot be dialed holds a reservation with a peer that can, and is
- * reached over it.
+ * Circuit relay v2 (libp2p specs, relay/circuit-v2.md). A peer that cannot be dialed holds a reservation on a public
+ * relay, and other peers connect to it through that relay.
  *
  * <pre>
- *   A ── hop: RESERVE ──► R        A can be reached by way of R for a while
+ *   A ── hop: RESERVE ──► R        A is reachable through R until the reservation expires
  *   B ── hop: CONNECT A ──► R ── stop: CONNECT B ──► A
- *   B ◄───────── STATUS OK ─────── R ◄── STATUS OK ── A       from the next byte on both streams are one link
+ *   B ◄───────── STATUS OK ─────── R ◄── STATUS OK ── A       from the next byte on, both streams form one circuit
  * </pre>
  *
- * {@link dev.starling.relay.RelayTalk} runs on each of these streams, {@link dev.starling.relay.RelayBook} decides whom a relay
- * serves. Who opens the streams is not known here.
+ * <p>{@link dev.starling.relay.RelayTalk} runs on each of these streams, and {@link dev.starling.relay.RelayBook}
+ * enforces the relay's limits. Opening the streams is the job of the host.
  */
 @NullMarked
 package dev.starling.relay;

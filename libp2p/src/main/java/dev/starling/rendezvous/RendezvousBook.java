@@ -16,12 +16,18 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Who has registered with a point, within its limits. Used by one thread. */
+/**
+ * The registration store of a rendezvous point. It responds to requests within the configured limits. This class is not
+ * thread-safe.
+ */
 public final class RendezvousBook {
     private static final long SECOND = 1_000_000_000L;
-    /** Of the eight bytes that a cookie begins with; the others tell the life. */
+    /**
+     * The bits of a cookie's first eight bytes that hold the registration number. The other bits identify the process
+     * run.
+     */
     private static final long NUMBER_MASK = (1L << 40) - 1;
-    /** Of one peer: one each two seconds, and so many at once. */
+    /** The burst size of one peer's requests, which are limited to one every two seconds. */
     private static final int BURST = 64;
 
     private record Key(String namespace, PeerId peer) {}
@@ -29,18 +35,18 @@ public final class RendezvousBook {
     private record Kept(long number, Bytes record, long untilNs) {}
 
     private final RendezvousLimits limits;
-    /** Tells cookies of this life from those of another. */
+    /** A random value that distinguishes this process run's cookies from those of other runs. */
     private final long life;
 
     private final ExpiringMap<Key, Kept> kept;
-    /** By name, in the order in which they came. */
+    /** The registrations of each namespace, in registration order. */
     private final Map<String, TreeMap<Long, Key>> names = new HashMap<>();
 
     private final Map<PeerId, Integer> ofPeers = new HashMap<>();
     private final RateTable<PeerId> rates;
     private long number;
 
-    /** Nobody has registered yet. */
+    /** Creates an empty store. */
     public RendezvousBook(RendezvousLimits limits, RandomGenerator random) {
         this.limits = limits;
         life = random.nextLong() & ~NUMBER_MASK;
@@ -48,7 +54,10 @@ public final class RendezvousBook {
         rates = new RateTable<>(1, 2 * SECOND, BURST, limits.registrations());
     }
 
-    /** What is answered; null to {@link RendezvousMessage.Unregister}, which has no answer. */
+    /**
+     * Handles a request and returns the response, or null for {@link RendezvousMessage.Unregister}, which has no
+     * response.
+     */
     public @Nullable RendezvousMessage answer(
             PeerId from, RendezvousMessage message, long nowNs, RandomGenerator random) {
         expire(nowNs);
@@ -126,7 +135,7 @@ public final class RendezvousBook {
 
     private RendezvousMessage discover(RendezvousMessage.Discover asked, long nowNs, RandomGenerator random) {
         if (asked.namespace().isEmpty()) {
-            // Whoever names nothing wants to know everything, which is nobody's business.
+            // An empty namespace requests all registrations, which this point does not disclose.
             return new RendezvousMessage.Discovered(RendezvousStatus.NOT_AUTHORIZED, List.of(), Bytes.EMPTY);
         }
         if (Bytes.utf8(asked.namespace()).length() > limits.nameBytesMax()) {
@@ -144,7 +153,8 @@ public final class RendezvousBook {
         if (fresh.size() > most) {
             told = fresh.get(most - 1).getKey();
             if (asked.cookie().isEmpty() && asked.most() <= 0) {
-                // By chance, or everybody would begin with the same few. Who asks on gets all, page by page.
+                // Return a random sample, or every client would start with the same few peers. A client that continues
+                // with the cookie gets all registrations, page by page.
                 told = 0;
                 for (int i = 0; i < most; i++) {
                     Collections.swap(fresh, i, i + random.nextInt(fresh.size() - i));
@@ -164,7 +174,10 @@ public final class RendezvousBook {
         return new RendezvousMessage.Discovered(RendezvousStatus.OK, found, cookie(asked.namespace(), told));
     }
 
-    /** Eight bytes and the name: rust-libp2p reads no answer with a cookie of another form. */
+    /**
+     * Builds a cookie of eight bytes followed by the namespace. rust-libp2p rejects responses with any other cookie
+     * format.
+     */
     private Bytes cookie(String namespace, long told) {
         return Bytes.concat(
                 Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(life | told).array()), Bytes.utf8(namespace));
@@ -175,7 +188,7 @@ public final class RendezvousBook {
                 && cookie.slice(Long.BYTES, cookie.length()).equals(Bytes.utf8(namespace));
     }
 
-    /** The last number that whoever asks has heard of; 0 for another life's cookie. */
+    /** Returns the last registration number that the client has seen, or 0 for a cookie from another process run. */
     private long since(Bytes cookie) {
         if (cookie.isEmpty()) {
             return 0;
@@ -184,7 +197,7 @@ public final class RendezvousBook {
         return (said & ~NUMBER_MASK) == life ? said & NUMBER_MASK : 0;
     }
 
-    /** How many have registered, each as often as under names. */
+    /** Returns the number of registrations. A peer counts once for each of its namespaces. */
     public int size() {
         return kept.size();
     }

@@ -6,12 +6,12 @@ import dev.starling.encoding.ProtoWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link RendezvousMessage}s in protobuf (rendezvous/README.md, "Protobuf"). */
+/** Encodes and decodes {@link RendezvousMessage}s in Protobuf (rendezvous/README.md, "Protobuf"). */
 public final class RendezvousCodec {
     /** The protocol id. */
     public static final String PROTOCOL = "/rendezvous/1.0.0";
 
-    /** The longest message taken, in bytes; rust takes as much. */
+    /** The maximum size of a received message in bytes, as in rust-libp2p. */
     public static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     static final int RECORD_BYTES_MAX = 8 << 10;
@@ -27,7 +27,7 @@ public final class RendezvousCodec {
 
     private RendezvousCodec() {}
 
-    /** The encoded message, without a length. */
+    /** Encodes a message, without a length prefix. */
     public static Bytes encode(RendezvousMessage message) {
         return switch (message) {
             case RendezvousMessage.Register register ->
@@ -85,7 +85,11 @@ public final class RendezvousCodec {
         return out.bytes(2, discovered.cookie()).number(3, discovered.status().number());
     }
 
-    /** @throws IllegalArgumentException for bytes that are none */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the bytes are not a valid rendezvous message
+     */
     public static RendezvousMessage decode(Bytes encoded) {
         ProtoReader in = ProtoReader.of(encoded);
         long type = -1;
@@ -113,7 +117,8 @@ public final class RendezvousCodec {
                             case RendezvousMessage.Discovered discovered -> DISCOVERED;
                         };
         if (said == null || !fits) {
-            throw new IllegalArgumentException("no message has type " + type + " and says " + said);
+            throw new IllegalArgumentException(
+                    "the rendezvous message type " + type + " does not match its body " + said);
         }
         return said;
     }

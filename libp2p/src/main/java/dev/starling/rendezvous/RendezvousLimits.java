@@ -1,18 +1,18 @@
 package dev.starling.rendezvous;
 
 /**
- * What a point keeps. Times in seconds.
+ * The limits of a rendezvous point. Times are in seconds.
  *
- * @param registrations in all; rust has 10,000
- * @param registrationsOfPeer of one peer; rust has 32
- * @param nameBytesMax of a name; 255 in the specification
- * @param secondsMin the shortest life that may be asked for, and the one of those who ask for none; 2 h
- * @param secondsMax the longest; 72 h
- * @param answerMax peers in one answer
+ * @param registrations the maximum total number of registrations; rust-libp2p allows 10,000
+ * @param registrationsOfPeer the maximum number of registrations per peer; rust-libp2p allows 32
+ * @param nameBytesMax the maximum size of a namespace; 255 in the specification
+ * @param secondsMin the minimum TTL, which is also used if a request has no TTL; 2 h
+ * @param secondsMax the maximum TTL; 72 h
+ * @param answerMax the maximum number of peers in one response
  */
 public record RendezvousLimits(
         int registrations, int registrationsOfPeer, int nameBytesMax, long secondsMin, long secondsMax, int answerMax) {
-    /** Those of the specification and of rust, some 5 MB when full. */
+    /** The limits of the specification and of rust-libp2p. A full store takes about 5 MB. */
     public static final RendezvousLimits DEFAULT = new RendezvousLimits(10_000, 32, 255, 7200, 259_200, 100);
 
     /** Checks the bounds. */
@@ -22,7 +22,8 @@ public record RendezvousLimits(
                 || secondsMin < 1
                 || secondsMax < secondsMin
                 || answerMax < 1) {
-            throw new IllegalArgumentException("a point keeps one registration for a while at least");
+            throw new IllegalArgumentException(
+                    "invalid rendezvous limits: all counts must be at least 1, and the TTLs must satisfy 1 <= secondsMin <= secondsMax");
         }
     }
 }

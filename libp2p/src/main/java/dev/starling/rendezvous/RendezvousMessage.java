@@ -3,34 +3,34 @@ package dev.starling.rendezvous;
 import dev.starling.core.Bytes;
 import java.util.List;
 
-/** What is said between a peer and a point. Times in seconds. */
+/** A message between a client and a rendezvous point. Times are in seconds. */
 public sealed interface RendezvousMessage {
     /**
-     * One peer under a name.
+     * The registration of one peer in a namespace.
      *
-     * @param record a signed peer record (RFC 0003), encoded
-     * @param seconds how long it is to be kept, or still is; 0 where that was not said
+     * @param record the encoded signed peer record (RFC 0003)
+     * @param seconds the requested or remaining TTL, or 0 if it is absent
      */
     record Register(String namespace, Bytes record, long seconds) implements RendezvousMessage {}
 
-    /** The answer to a {@link Register}. */
+    /** The response to a {@link Register}. */
     record Registered(RendezvousStatus status, long seconds) implements RendezvousMessage {}
 
-    /** Ends a registration; there is no answer. */
+    /** Cancels a registration. There is no response. */
     record Unregister(String namespace) implements RendezvousMessage {}
 
     /**
-     * Asks for others.
+     * Requests the registrations in a namespace.
      *
-     * @param namespace empty for all names
-     * @param most how many; 0 for as many as the point gives
-     * @param cookie of the answer before; empty at first
+     * @param namespace the namespace, or an empty string for all namespaces
+     * @param most the maximum number of results, or 0 for the point's own limit
+     * @param cookie the cookie from the previous response; empty in the first request
      */
     record Discover(String namespace, long most, Bytes cookie) implements RendezvousMessage {}
 
-    /** The answer to a {@link Discover}. */
+    /** The response to a {@link Discover}. */
     record Discovered(RendezvousStatus status, List<Register> peers, Bytes cookie) implements RendezvousMessage {
-        /** Takes a copy of the list. */
+        /** Copies the list. */
         public Discovered {
             peers = List.copyOf(peers);
         }

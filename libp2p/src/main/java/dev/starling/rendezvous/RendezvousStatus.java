@@ -3,7 +3,7 @@ package dev.starling.rendezvous;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** What a point answers. */
+/** The status in a response from a rendezvous point. */
 public enum RendezvousStatus {
     OK(0),
     INVALID_NAMESPACE(100),
@@ -12,7 +12,7 @@ public enum RendezvousStatus {
     INVALID_COOKIE(103),
     NOT_AUTHORIZED(200),
     INTERNAL_ERROR(300),
-    /** Full, or asked too often. */
+    /** The point is full, or the client has exceeded its rate limit. */
     UNAVAILABLE(400);
 
     private final int number;
@@ -32,7 +32,7 @@ public enum RendezvousStatus {
                 .orElse(INTERNAL_ERROR);
     }
 
-    /** Lower case with dashes. */
+    /** Returns the name in lower case with dashes. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * One stream between a peer and a point: messages with their length before them. Each {@code Up} is one whole message, each {@code
- * FromAbove} an answer as made by {@link #framed}.
+ * One rendezvous stream, which carries length-prefixed messages. Each {@code Up} output is one complete message, and
+ * each {@code FromAbove} input is a response encoded by {@link #framed}.
  */
 public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boolean>> {
     private static final long IDLE_NS = 30_000_000_000L;
@@ -24,17 +24,17 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         this.question = question;
     }
 
-    /** Says this; an answer comes up, and then the stream is over. */
+    /** Creates the client side, which sends the request, passes the response up and closes the stream. */
     public static RendezvousTalk asking(RendezvousMessage question) {
         return new RendezvousTalk(Optional.of(question));
     }
 
-    /** Hands up what is asked, as often as anything is. */
+    /** Creates the server side, which passes up any number of requests. */
     public static RendezvousTalk answering() {
         return new RendezvousTalk(Optional.empty());
     }
 
-    /** A message as it stands on the stream. */
+    /** Encodes a message with its length prefix. */
     public static ByteBuffer framed(RendezvousMessage message) {
         return LengthPrefixed.framed(RendezvousCodec.encode(message));
     }
@@ -59,11 +59,11 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
             case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
-            // Whoever answers may still be about to.
+            // The stream stays open, because the response may not have been written yet.
             case LayerInput.EndBelow() -> {}
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    env.out(new LayerOutput.Fail<>("rendezvous-timeout", "nothing was said for half a minute"));
+                    env.out(new LayerOutput.Fail<>("rendezvous-timeout", "the rendezvous stream was idle for 30 s"));
                 }
             }
         }

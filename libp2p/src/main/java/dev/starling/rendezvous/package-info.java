@@ -1,14 +1,14 @@
 /**
- * Rendezvous (libp2p specs, rendezvous): whoever has something in common registers with a point that all know, under a name for it, and
- * asks there for the others.
+ * The rendezvous protocol (libp2p specs, rendezvous). Peers register under a shared namespace at a well-known
+ * rendezvous point, and query that point for the other peers in the namespace.
  *
  * <pre>
- *   A ── REGISTER name, signed record ──► point ──► OK, for so long
- *   B ── DISCOVER name, cookie ─────────► point ──► records that came after the cookie, and another cookie
+ *   A ── REGISTER namespace, signed record ──► point ──► OK, TTL
+ *   B ── DISCOVER namespace, cookie ─────────► point ──► the records newer than the cookie, and a new cookie
  * </pre>
  *
- * {@link dev.starling.rendezvous.RendezvousBook} decides what a point keeps, {@link dev.starling.rendezvous.RendezvousTalk} runs on each
- * stream. Who opens streams is not known here.
+ * <p>{@link dev.starling.rendezvous.RendezvousBook} stores the registrations of a point, and
+ * {@link dev.starling.rendezvous.RendezvousTalk} runs on each stream. Opening the streams is the job of the host.
  */
 @NullMarked
 package dev.starling.rendezvous;

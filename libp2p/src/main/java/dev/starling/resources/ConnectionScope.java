@@ -8,46 +8,48 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection takes. Order of calls: {@link #attribute} once its peer is proven, then streams, at last {@link
- * #release}, at any time. Streams and memory are released apart; what is still held then stays counted.
+ * The resource scope of one connection. Call {@link #attribute} once the peer is authenticated, then open streams, and
+ * finally call {@link #release}, which is allowed at any time. Streams and memory are released separately, and remain
+ * counted until then.
  */
 public final class ConnectionScope implements AutoCloseable {
-    /** Where it is counted; without a peer among the transients. Null once released. */
-    private record Place(
+    /** The scopes in which the connection is counted. Without a peer, it counts as transient. */
+    private record Parents(
             Scope system, Scope transients, @Nullable Holder holder) {}
 
-    /** The peer's scope, held in its table. */
+    /** The peer's scope, with a reference held in its table. */
     private record Holder(PeerId peer, Scope scope) {}
 
-    private static final AtomicReferenceFieldUpdater<ConnectionScope, @Nullable Place> PLACE =
-            AtomicReferenceFieldUpdater.newUpdater(ConnectionScope.class, Place.class, "place");
+    private static final AtomicReferenceFieldUpdater<ConnectionScope, @Nullable Parents> PARENTS =
+            AtomicReferenceFieldUpdater.newUpdater(ConnectionScope.class, Parents.class, "parents");
 
     private final Resources resources;
     private final boolean inbound;
     private final Scope own;
-    private volatile @Nullable Place place;
+    private volatile @Nullable Parents parents;
 
     ConnectionScope(Resources resources, boolean inbound, Scope system, Scope transients) {
         this.resources = resources;
         this.inbound = inbound;
         own = new Scope("connection", resources.limits().connection());
-        place = new Place(system, transients, null);
+        parents = new Parents(system, transients, null);
     }
 
     /**
-     * Its peer is proven: it counts for the peer from now on, and among the transients no more. What it has reserved of
-     * memory before stays with these until it is released.
+     * Moves the connection from the transient scope to the scope of its authenticated peer. Memory that it reserved
+     * earlier stays in the transient scope until it is released.
      *
-     * @return why it cannot be; it stays as it was, and the caller closes the connection
-     * @throws IllegalStateException when it has a peer already
+     * @return empty on success, or the refusal; in that case nothing has changed, and the caller must close the
+     *     connection
+     * @throws IllegalStateException if the connection already has a peer
      */
     public Optional<Refusal> attribute(PeerId peer) {
-        Place before = place;
+        Parents before = parents;
         if (before == null) {
             return Optional.of(released());
         }
         if (before.holder != null) {
-            throw new IllegalStateException("the connection is one with " + before.holder.peer + " already");
+            throw new IllegalStateException("the connection is already attributed to " + before.holder.peer);
         }
         boolean moves = before.system == resources.allowedSystem && !resources.allowed(peer);
         Scope system = moves ? resources.system : before.system;
@@ -57,8 +59,8 @@ public final class ConnectionScope implements AutoCloseable {
         }
         Scope scope = resources.peers.hold(peer);
         refusal = scope.add(Kind.CONNECTIONS, inbound);
-        Place after = new Place(system, moves ? resources.transients : before.transients, new Holder(peer, scope));
-        if (refusal == null && PLACE.compareAndSet(this, before, after)) {
+        Parents after = new Parents(system, moves ? resources.transients : before.transients, new Holder(peer, scope));
+        if (refusal == null && PARENTS.compareAndSet(this, before, after)) {
             before.transients.remove(Kind.CONNECTIONS, inbound);
             if (moves) {
                 before.system.remove(Kind.CONNECTIONS, inbound);
@@ -80,17 +82,17 @@ public final class ConnectionScope implements AutoCloseable {
     }
 
     /**
-     * A stream whose protocol is not known yet.
+     * Reserves a stream whose protocol is not known yet.
      *
-     * @throws IllegalStateException before the peer is known
+     * @throws IllegalStateException if the connection has no peer yet
      */
     public Reserved<StreamScope> openStream(boolean inboundStream) {
-        Place now = place;
+        Parents now = parents;
         if (now == null) {
             return new Reserved.Refused<>(released());
         }
         if (now.holder == null) {
-            throw new IllegalStateException("streams come after the peer is proven");
+            throw new IllegalStateException("cannot open a stream before the connection is attributed to a peer");
         }
         Scope scope = resources.peers.hold(now.holder.peer);
         Scope[] chain = {own, scope, now.system, now.transients};
@@ -107,9 +109,9 @@ public final class ConnectionScope implements AutoCloseable {
         return new Reserved.Granted<>(new StreamScope(resources, now.holder.peer, inboundStream, chain));
     }
 
-    /** Memory of the connection itself, in bytes: buffers of its layers. */
+    /** Reserves memory for the connection itself, such as the buffers of its layers, in bytes. */
     public Reserved<Reservation> reserveMemory(long bytes, Priority priority) {
-        Place now = place;
+        Parents now = parents;
         if (now == null) {
             return new Reserved.Refused<>(released());
         }
@@ -117,9 +119,9 @@ public final class ConnectionScope implements AutoCloseable {
         return Reservation.of(resources, new Scope[] {own, owner, now.system}, bytes, priority);
     }
 
-    /** The connection is over. Idempotent; from any thread. */
+    /** Releases the connection. This method is idempotent and thread-safe. */
     public void release() {
-        Place last = PLACE.getAndSet(this, null);
+        Parents last = PARENTS.getAndSet(this, null);
         if (last == null) {
             return;
         }
@@ -132,7 +134,7 @@ public final class ConnectionScope implements AutoCloseable {
         }
     }
 
-    /** The same as {@link #release()}. */
+    /** Calls {@link #release()}. */
     @Override
     public void close() {
         release();

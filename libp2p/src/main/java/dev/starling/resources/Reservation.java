@@ -4,7 +4,7 @@ import dev.starling.resources.Resources.Priority;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Memory that has been reserved. */
+/** A memory reservation. */
 public final class Reservation implements AutoCloseable {
     private static final long RELEASED = -1;
 
@@ -28,19 +28,19 @@ public final class Reservation implements AutoCloseable {
 
     private static void requireSize(long bytes) {
         if (bytes < 0) {
-            throw new IllegalArgumentException("no memory has " + bytes + " bytes");
+            throw new IllegalArgumentException("the size of a memory reservation must not be negative: " + bytes);
         }
     }
 
-    /** How much it is now; 0 once released. */
+    /** Returns the current size in bytes, or 0 after the release. */
     public long bytes() {
         return Math.max(0, bytes.get());
     }
 
     /**
-     * Makes it larger or smaller; only the former can be refused, and then it stays as it was.
+     * Changes the size. Only growth can be refused, in which case the size is unchanged and the refusal is returned.
      *
-     * @param newBytes of the whole
+     * @param newBytes the new total size
      */
     public Optional<Refusal> resize(long newBytes, Priority priority) {
         requireSize(newBytes);
@@ -68,7 +68,7 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** Gives it back. Idempotent; from any thread. */
+    /** Releases the memory. This method is idempotent and thread-safe. */
     public void release() {
         long last = bytes.getAndSet(RELEASED);
         if (last > 0) {
@@ -76,7 +76,7 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
-    /** The same as {@link #release()}. */
+    /** Calls {@link #release()}. */
     @Override
     public void close() {
         release();

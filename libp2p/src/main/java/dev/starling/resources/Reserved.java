@@ -3,26 +3,26 @@ package dev.starling.resources;
 import java.util.Optional;
 
 /**
- * What became of a reservation.
+ * The result of reserving a resource.
  *
- * @param <T> what is reserved
+ * @param <T> the type of the reservation
  */
 public sealed interface Reserved<T> {
     /**
-     * It is taken, until it is released.
+     * The resource is reserved until it is released.
      *
-     * @param <T> what is reserved
+     * @param <T> the type of the reservation
      */
     record Granted<T>(T value) implements Reserved<T> {}
 
     /**
-     * There was no room, and nothing has been taken anywhere.
+     * A limit was reached, and nothing was reserved in any scope.
      *
-     * @param <T> what was to be reserved
+     * @param <T> the type of the requested reservation
      */
     record Refused<T>(Refusal refusal) implements Reserved<T> {}
 
-    /** What was granted, if it was. */
+    /** Returns the reservation, or empty if it was refused. */
     default Optional<T> granted() {
         return this instanceof Granted<T>(T value) ? Optional.of(value) : Optional.empty();
     }

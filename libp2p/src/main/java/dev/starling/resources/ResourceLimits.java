@@ -5,17 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How much each scope may take; defaults of go-libp2p ({@code limit_defaults.go}), which are for 128 MiB.
+ * The limits of each resource scope. The defaults are go-libp2p's for 128 MiB ({@code limit_defaults.go}).
  *
- * @param system all together
- * @param transients what has no peer yet, or no protocol
- * @param peer one peer
- * @param protocol all streams of one protocol
- * @param protocolOfPeer the streams of one protocol with one peer
- * @param named the same for some protocols by their ids; ping has a limit of its own. ping.md asks peers to keep to
- *     two streams, but those that ended may still count here, and js-libp2p pings beside its users
- * @param connection one connection with its streams
- * @param stream one stream
+ * @param system the limit for the whole host
+ * @param transients the limit for connections without a peer and streams without a protocol
+ * @param peer the limit for one peer
+ * @param protocol the limit for all streams of one protocol
+ * @param protocolOfPeer the limit for the streams of one protocol with one peer
+ * @param named overrides of {@code protocolOfPeer} by protocol id. Ping has one by default. ping.md asks for at most
+ *     two streams, but closed streams may still be counted here, and js-libp2p sends its own pings in addition to the
+ *     application's
+ * @param connection the limit for one connection including its streams
+ * @param stream the limit for one stream
  */
 public record ResourceLimits(
         Limit system,
@@ -30,7 +31,7 @@ public record ResourceLimits(
     private static final long GIB = 1L << 30;
     private static final int ANY = Integer.MAX_VALUE;
 
-    /** For 128 MiB given to the network. */
+    /** The limits for a networking memory budget of 128 MiB. */
     public static final ResourceLimits DEFAULT = new ResourceLimits(
             new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), 128 * MIB),
             new Limit(new Count(32, 64, 64), new Count(128, 256, 256), 32 * MIB),
@@ -57,14 +58,14 @@ public record ResourceLimits(
     }
 
     /**
-     * How many, inbound, outbound and both together.
+     * A limit on a number of connections or streams, by direction.
      *
-     * @param in not more inbound
-     * @param out not more outbound
-     * @param all not more together
+     * @param in the maximum number of inbound ones
+     * @param out the maximum number of outbound ones
+     * @param all the maximum number in both directions together
      */
     public record Count(int in, int out, int all) {
-        /** As many as wanted. */
+        /** No limit. */
         public static final Count ANY_NUMBER = new Count(ANY, ANY, ANY);
 
         static final Count NONE = new Count(0, 0, 0);
@@ -72,7 +73,8 @@ public record ResourceLimits(
         /** Checks the bounds. */
         public Count {
             if (in < 0 || out < 0 || all < 0) {
-                throw new IllegalArgumentException("a limit is not negative: " + in + ", " + out + ", " + all);
+                throw new IllegalArgumentException(
+                        "a resource limit must not be negative: " + in + ", " + out + ", " + all);
             }
         }
 
@@ -87,28 +89,31 @@ public record ResourceLimits(
     }
 
     /**
-     * What one scope may take.
+     * The limits of one scope.
      *
-     * @param connections how many connections
-     * @param streams how many streams
-     * @param memoryBytes how much memory
+     * @param connections the limit on connections
+     * @param streams the limit on streams
+     * @param memoryBytes the limit on memory
      */
     public record Limit(Count connections, Count streams, long memoryBytes) {
         /** Checks the bounds. */
         public Limit {
             if (memoryBytes < 0) {
-                throw new IllegalArgumentException("a limit is not negative: " + memoryBytes);
+                throw new IllegalArgumentException("a resource limit must not be negative: " + memoryBytes);
             }
         }
 
         Limit plus(Limit increase, double times) {
             return new Limit(
                     connections.plus(increase.connections, times), streams.plus(increase.streams, times), (long)
-                            (memoryBytes + increase.memoryBytes * times)); // saturates
+                            (memoryBytes + increase.memoryBytes * times)); // The cast saturates.
         }
     }
 
-    /** The defaults for so much memory given to the network: the base, and for each GiB above 128 MiB go's increase. */
+    /**
+     * Returns the limits for the given networking memory budget: the defaults plus go-libp2p's increase for each GiB
+     * above 128 MiB.
+     */
     public static ResourceLimits scaled(long memoryBytes) {
         double times = Math.max(0, memoryBytes - 128 * MIB) / (double) GIB;
         return new ResourceLimits(
@@ -122,49 +127,49 @@ public record ResourceLimits(
                 DEFAULT.named);
     }
 
-    /** The same with another limit for all together. */
+    /** Returns a copy with the given limit for the whole host. */
     public ResourceLimits system(Limit value) {
         return new ResourceLimits(value, transients, peer, protocol, protocolOfPeer, connection, stream, named);
     }
 
-    /** The same with another limit for what has no peer yet, or no protocol. */
+    /** Returns a copy with the given limit for connections without a peer and streams without a protocol. */
     public ResourceLimits transients(Limit value) {
         return new ResourceLimits(system, value, peer, protocol, protocolOfPeer, connection, stream, named);
     }
 
-    /** The same with another limit for one peer. */
+    /** Returns a copy with the given limit for one peer. */
     public ResourceLimits peer(Limit value) {
         return new ResourceLimits(system, transients, value, protocol, protocolOfPeer, connection, stream, named);
     }
 
-    /** The same with another limit for one protocol. */
+    /** Returns a copy with the given limit for one protocol. */
     public ResourceLimits protocol(Limit value) {
         return new ResourceLimits(system, transients, peer, value, protocolOfPeer, connection, stream, named);
     }
 
-    /** The same with another limit for the streams of one protocol with one peer, where the protocol has none of its own. */
+    /** Returns a copy with the given default limit for the streams of one protocol with one peer. */
     public ResourceLimits protocolOfPeer(Limit value) {
         return new ResourceLimits(system, transients, peer, protocol, value, connection, stream, named);
     }
 
-    /** The same with a limit for the streams of this protocol with one peer. */
+    /** Returns a copy with the given limit for the streams of protocol {@code id} with one peer. */
     public ResourceLimits protocolOfPeer(String id, Limit value) {
         Map<String, Limit> changed = new LinkedHashMap<>(named);
         changed.put(id, value);
         return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, connection, stream, changed);
     }
 
-    /** The limit for the streams of this protocol with one peer. */
+    /** Returns the limit for the streams of protocol {@code id} with one peer. */
     public Limit protocolOfPeer(String id) {
         return named.getOrDefault(id, protocolOfPeer);
     }
 
-    /** The same with another limit for one connection. */
+    /** Returns a copy with the given limit for one connection. */
     public ResourceLimits connection(Limit value) {
         return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, value, stream, named);
     }
 
-    /** The same with another limit for one stream. */
+    /** Returns a copy with the given limit for one stream. */
     public ResourceLimits stream(Limit value) {
         return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, connection, value, named);
     }

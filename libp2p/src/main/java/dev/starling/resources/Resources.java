@@ -12,11 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that connections take of this machine. Safe to use from any thread; nothing blocks. Where several threads compete
- * for the last place, each may be refused it.
+ * The resource manager, which accounts for all connections, streams and buffer memory of a host. It is thread-safe and
+ * never blocks. If several threads compete for the last slot, all of them may be refused.
  */
 public final class Resources {
-    /** Whose memory is refused first when it becomes scarce; shares of the limit as in go. */
+    /**
+     * The priority of a memory reservation. Low priorities are refused first; the thresholds are those of go-libp2p.
+     */
     public enum Priority {
         /** Granted while less than 40 % is in use. */
         LOW(102),
@@ -24,7 +26,7 @@ public final class Resources {
         MEDIUM(153),
         /** Granted while less than 80 % is in use. */
         HIGH(204),
-        /** Granted while there is any. */
+        /** Granted up to the full limit. */
         ALWAYS(256);
 
         final int share;
@@ -34,7 +36,7 @@ public final class Resources {
         }
     }
 
-    /** Names of refusals are scopes of kinds and resources, so there are few. */
+    /** The refusal counters. Their keys combine a kind of scope with a resource, so there are only a few. */
     private final ConcurrentHashMap<String, LongAdder> refusals = new ConcurrentHashMap<>();
 
     private final ResourceLimits limits;
@@ -48,7 +50,7 @@ public final class Resources {
     final ScopeTable<String> protocols;
     final ScopeTable<ProtocolOfPeer> protocolsOfPeers;
 
-    /** The streams of one protocol with one peer. */
+    /** The key of the scope for the streams of one protocol with one peer. */
     record ProtocolOfPeer(String protocol, PeerId peer) {
         @Override
         public String toString() {
@@ -56,17 +58,18 @@ public final class Resources {
         }
     }
 
-    /** Without an allow-list. */
+    /** Creates a resource manager without an allow-list. */
     public Resources(ResourceLimits limits) {
         this(limits, address -> false, peer -> false);
     }
 
     /**
-     * With an allow-list, which has system and transient scopes of its own with the same limits: an attacker who fills the
-     * others cannot keep out who is on it.
+     * Creates a resource manager with an allow-list. Allow-listed connections have separate system and transient scopes
+     * with the same limits, so an attacker who fills the normal scopes cannot lock them out.
      *
-     * @param allowedAddress from where
-     * @param allowedPeer and who; asked when it is known, and who is not goes over to the others
+     * @param allowedAddress selects the allow-listed IP addresses
+     * @param allowedPeer selects the allow-listed peers. It is tested after authentication, and other peers move to the
+     *     normal scopes
      */
     public Resources(
             ResourceLimits limits, Predicate<? super IpAddress> allowedAddress, Predicate<? super PeerId> allowedPeer) {
@@ -91,9 +94,9 @@ public final class Resources {
     }
 
     /**
-     * A connection whose peer is not proven yet.
+     * Reserves a connection whose peer is not authenticated yet.
      *
-     * @param remote its address, where it has one
+     * @param remote the remote IP address, if the connection has one
      */
     public Reserved<ConnectionScope> openConnection(boolean inbound, Optional<IpAddress> remote) {
         boolean allowed = remote.isPresent() && allowedAddress.test(remote.get());
@@ -115,14 +118,14 @@ public final class Resources {
         return new Reserved.Refused<>(refusal);
     }
 
-    /** Counts it and gives it back. */
+    /** Counts a refusal and returns it. */
     Refusal count(Refusal refusal) {
         String kind = refusal.setting();
         refusals.computeIfAbsent(kind, k -> new LongAdder()).increment();
         return refusal;
     }
 
-    /** Takes memory in every scope of a chain, or in none. */
+    /** Reserves memory in every scope of a chain, or in none. */
     static @Nullable Refusal addMemory(Scope[] chain, long bytes, int share) {
         for (int i = 0; i < chain.length; i++) {
             Refusal refusal = chain[i].addMemory(bytes, share);
@@ -140,7 +143,10 @@ public final class Resources {
         }
     }
 
-    /** What is in use, and under {@code refused.} how often there was no room, by the setting that would raise the limit. */
+    /**
+     * Returns the current usage. Keys that begin with {@code refused.} count refusals by the setting that would raise
+     * the limit.
+     */
     public SortedMap<String, Long> use() {
         SortedMap<String, Long> all = new TreeMap<>();
         for (Scope scope : new Scope[] {system, transients, allowedSystem, allowedTransients}) {

@@ -5,9 +5,12 @@ import dev.starling.resources.ResourceLimits.Limit;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/** Counters and their limits. Nothing blocks: a counter changes by compare and set, inbound and outbound in one word. */
+/**
+ * One resource scope: usage counters and their limits. It is lock-free. Counters change by compare-and-set, with the
+ * inbound and outbound counts packed into one word.
+ */
 final class Scope {
-    /** What is counted by directions. */
+    /** A resource that is counted per direction. */
     enum Kind {
         CONNECTIONS,
         STREAMS
@@ -24,19 +27,22 @@ final class Scope {
             AtomicLongFieldUpdater.newUpdater(Scope.class, "memory");
 
     private final String kind;
-    /** Which of its kind; null where there is one only. Its text is made when it is needed, which is seldom. */
+    /**
+     * Identifies the scope within its kind, or is null for a singleton. It is converted to text only on demand, which
+     * is rare.
+     */
     private final @Nullable Object key;
 
     private final Limit limit;
 
-    @SuppressWarnings("UnusedVariable") // Read by its updater.
+    @SuppressWarnings("UnusedVariable") // The field is read through its updater.
     private volatile long connections;
 
-    @SuppressWarnings("UnusedVariable") // Read by its updater.
+    @SuppressWarnings("UnusedVariable") // The field is read through its updater.
     private volatile long streams;
 
     private volatile long memory;
-    /** How many hold this scope in a table; guarded by the table. */
+    /** The reference count of this scope in its table. It is guarded by the table. */
     int holders;
 
     Scope(String kind, Limit limit) {
@@ -49,7 +55,7 @@ final class Scope {
         this.limit = limit;
     }
 
-    /** For people, and in the names of refusals. */
+    /** Returns the human-readable name that appears in refusals. */
     String name() {
         return key == null ? kind : kind + " " + key;
     }
@@ -62,7 +68,7 @@ final class Scope {
         return kind == Kind.CONNECTIONS ? limit.connections() : limit.streams();
     }
 
-    /** Counts one more; null, or why not. */
+    /** Adds one connection or stream. Returns null on success, or the refusal. */
     @Nullable
     Refusal add(Kind kind, boolean inbound) {
         AtomicLongFieldUpdater<Scope> counter = counter(kind);
@@ -92,9 +98,9 @@ final class Scope {
     }
 
     /**
-     * Takes memory; null, or why not.
+     * Reserves memory. Returns null on success, or the refusal.
      *
-     * @param share of the limit that may be in use afterwards, in 256ths
+     * @param share the fraction of the limit that may be in use afterwards, in 256ths
      */
     @Nullable
     Refusal addMemory(long bytes, int share) {

@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Scopes that exist while somebody holds them.
+ * A table of reference-counted scopes, each of which exists as long as it has a holder.
  *
- * @param <K> keys with value equality
+ * @param <K> the key type, which must have value equality
  */
 final class ScopeTable<K> {
     private final ConcurrentHashMap<K, Scope> scopes = new ConcurrentHashMap<>();

@@ -8,9 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What one stream takes. Order of calls: {@link #attribute} once its protocol is agreed on, at last {@link #release}. */
+/**
+ * The resource scope of one stream. Call {@link #attribute} once the protocol is negotiated, and finally
+ * {@link #release}.
+ */
 public final class StreamScope implements AutoCloseable {
-    /** The protocol's scopes, held in their tables; none before the protocol is known. Null once released. */
+    /**
+     * The protocol's scopes, with references held in their tables. All components are null until the protocol is known.
+     */
     private record Place(
             @Nullable ProtocolOfPeer key,
             @Nullable Scope protocol,
@@ -26,7 +31,11 @@ public final class StreamScope implements AutoCloseable {
     private final Scope transients;
     private final AtomicReference<@Nullable Place> place = new AtomicReference<>(new Place(null, null, null));
 
-    /** @param chain connection, peer, system and transients, where the stream is counted already */
+    /**
+     * Creates the scope of a stream that is already counted.
+     *
+     * @param chain the connection, peer, system and transient scopes that count it
+     */
     StreamScope(Resources resources, PeerId peer, boolean inbound, Scope[] chain) {
         this.resources = resources;
         this.peer = peer;
@@ -39,10 +48,10 @@ public final class StreamScope implements AutoCloseable {
     }
 
     /**
-     * Its protocol is agreed on: it counts for that from now on, and among the transients no more.
+     * Moves the stream from the transient scope to the scopes of its negotiated protocol.
      *
-     * @return why it cannot be; it stays as it was, and the caller resets the stream
-     * @throws IllegalStateException when it has a protocol already
+     * @return empty on success, or the refusal; in that case nothing has changed, and the caller must reset the stream
+     * @throws IllegalStateException if the stream already has a protocol
      */
     public Optional<Refusal> attribute(String protocol) {
         Place before = place.get();
@@ -50,7 +59,7 @@ public final class StreamScope implements AutoCloseable {
             return Optional.of(released());
         }
         if (before.key != null) {
-            throw new IllegalStateException("the stream speaks " + before.key.protocol() + " already");
+            throw new IllegalStateException("the stream is already attributed to " + before.key.protocol());
         }
         ProtocolOfPeer key = new ProtocolOfPeer(protocol, peer);
         Place after = new Place(key, resources.protocols.hold(protocol), resources.protocolsOfPeers.hold(key));
@@ -99,7 +108,7 @@ public final class StreamScope implements AutoCloseable {
         return new Refusal("stream", "released", 0, 1, 0);
     }
 
-    /** Memory of the stream, in bytes: what waits to be read or sent, and what its window promises. */
+    /** Reserves memory for the stream's buffers and receive window, in bytes. */
     public Reserved<Reservation> reserveMemory(long bytes, Priority priority) {
         Place now = place.get();
         if (now == null) {
@@ -111,7 +120,7 @@ public final class StreamScope implements AutoCloseable {
         return Reservation.of(resources, chain, bytes, priority);
     }
 
-    /** The stream is over. Idempotent; from any thread. Its memory is released apart. */
+    /** Releases the stream. This method is idempotent and thread-safe. The stream's memory is released separately. */
     public void release() {
         Place last = place.getAndSet(null);
         if (last == null) {
@@ -129,7 +138,7 @@ public final class StreamScope implements AutoCloseable {
         }
     }
 
-    /** The same as {@link #release()}. */
+    /** Calls {@link #release()}. */
     @Override
     public void close() {
         release();

@@ -1,16 +1,16 @@
 /**
- * What connections, streams and buffers may take of this machine, counted in nested scopes after go-libp2p's resource
- * manager. Something new is reserved in every scope of its chain or in none.
+ * The resource manager, modelled on go-libp2p's. It limits connections, streams and buffer memory in nested scopes. A
+ * reservation succeeds in every scope of its chain or in none.
  *
  * <pre>
- *   a new connection      connection ─► transient ─► system
- *   its peer is proven    connection ─► peer ─► system
- *   a new stream          stream ─► connection ─► peer ─► system, and transient
- *   its protocol is known stream ─► connection ─► peer ─► system, and protocol, and protocol with this peer
+ *   new connection            connection ─► transient ─► system
+ *   authenticated connection  connection ─► peer ─► system
+ *   new stream                stream ─► connection ─► peer ─► system, and transient
+ *   negotiated stream         stream ─► connection ─► peer ─► system, and protocol, and protocol per peer
  * </pre>
  *
- * Unlike everything else in this module it serves several threads at once: connections live on several loops. It holds no
- * machine, and no machine depends on the order in which threads reserve.
+ * <p>Unlike the rest of this module, this package is thread-safe, because connections run on several event loops. It
+ * contains no state machine, and no machine depends on the order in which threads reserve resources.
  */
 @NullMarked
 package dev.starling.resources;

@@ -1,13 +1,16 @@
 package dev.starling.secure;
 
-/** Why a handshake or a stream of frames ended; becomes a {@code Fail}. Thrown inside this package only. */
+/**
+ * A fatal error in a handshake or in the record layer. It is thrown only inside this package and becomes a {@code Fail}
+ * output.
+ */
 class ChannelFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     final String code;
 
     ChannelFailure(String code, String reason) {
-        // No stack trace: the other side decides how often this happens.
+        // The stack trace is omitted, because the remote peer controls how often this is thrown.
         super(reason, null, false, false);
         this.code = code;
     }

@@ -4,39 +4,40 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Cuts a stream of bytes into frames: a header whose last two bytes are the big-endian length, then so many bytes.
- * Frames are copied to a buffer that grows with what has arrived and not with what was announced; one that lies whole in
- * the bytes handed in may be shown there instead.
+ * Splits a byte stream into frames, each with a header whose last two bytes are the big-endian body length.
+ *
+ * <p>Frames are copied into a buffer that grows with the received data, not with the announced length. A frame that is
+ * complete in the input buffer may be exposed in place instead.
  */
 final class FrameReader {
     private static final int CAPACITY_BYTES_MIN = 64;
-    /** A smaller buffer is not kept between frames. */
+    /** The buffer is retained between frames only if it is larger than this. */
     private static final int KEPT_BYTES_MIN = 4096;
 
     private static final byte[] NOTHING = {};
 
     private final int headerBytes;
-    /** Where a frame that is copied begins, its header before it. */
+    /** The offset of the body in the buffer. If it is not 0, the header precedes the body. */
     private final int bodyAt;
 
     private byte[] partial = NOTHING;
     private int have;
     private boolean inBody;
-    /** Of the frame whose header has come. */
+    /** The body length of the frame whose header has been read. */
     private int announced;
 
     private byte[] array = partial;
     private int from;
     private int length;
 
-    /** Of frames that are shown with their headers before them. */
+    /** Creates a reader that exposes each body with its header directly before it. */
     static FrameReader withHeaders(int headerBytes) {
         return new FrameReader(headerBytes, headerBytes);
     }
 
     /**
-     * Of frames that are shown at the beginning of an array: the JDK's ChaCha20-Poly1305 opens those where they lie, and
-     * copies all others twice.
+     * Creates a reader that exposes each body at the start of an array. The JDK's ChaCha20-Poly1305 decrypts such data
+     * in place, and copies other data twice.
      */
     static FrameReader atArrayStart(int headerBytes) {
         return new FrameReader(headerBytes, 0);
@@ -48,9 +49,9 @@ final class FrameReader {
     }
 
     /**
-     * Goes to the next frame.
+     * Advances to the next frame.
      *
-     * @return false when {@code data} has been taken and more is needed
+     * @return false if {@code data} has been consumed and more bytes are needed
      */
     boolean next(ByteBuffer data, int lengthMin, int lengthMax) throws ChannelFailure {
         if (!midFrame() && !data.hasRemaining()) {
@@ -79,7 +80,7 @@ final class FrameReader {
         return true;
     }
 
-    /** Shows a frame that lies whole in an array where it is. */
+    /** Exposes the next frame without copying, if it is complete in an array-backed buffer. */
     private boolean shownInPlace(ByteBuffer data, int lengthMin, int lengthMax) throws ChannelFailure {
         if (bodyAt == 0 || !data.hasArray() || data.remaining() < headerBytes) {
             return false;
@@ -94,17 +95,19 @@ final class FrameReader {
         return true;
     }
 
-    /** Not by {@code getShort}: a lent buffer may have either order. */
+    /** Decodes the length without {@code getShort}, because a borrowed buffer may have either byte order. */
     private static int length(byte high, byte low) {
         return (high & 0xff) << 8 | (low & 0xff);
     }
 
     private static int checked(int announced, int lengthMin, int lengthMax) throws ChannelFailure {
         if (announced < lengthMin) {
-            throw new ChannelFailure("frame-too-short", "a frame of " + announced + " bytes, at least " + lengthMin);
+            throw new ChannelFailure(
+                    "frame-too-short", "received a frame of " + announced + " bytes; the minimum is " + lengthMin);
         }
         if (announced > lengthMax) {
-            throw new ChannelFailure("frame-too-long", "a frame of " + announced + " bytes, at most " + lengthMax);
+            throw new ChannelFailure(
+                    "frame-too-long", "received a frame of " + announced + " bytes; the maximum is " + lengthMax);
         }
         return announced;
     }
@@ -122,7 +125,9 @@ final class FrameReader {
         have += count;
     }
 
-    /** What a quiet connection need not hold; the buffer of one that is busy is used again. */
+    /**
+     * Releases a small buffer, so that an idle connection holds no memory. A busy connection reuses its large buffer.
+     */
     private void letGo() {
         if (partial.length <= KEPT_BYTES_MIN) {
             rest();
@@ -135,14 +140,14 @@ final class FrameReader {
         length = bytes;
     }
 
-    /** Whether part of a frame has arrived and the rest not. */
+    /** Returns whether an incomplete frame has been received. */
     boolean midFrame() {
         return inBody || have > 0;
     }
 
     /**
-     * Where the frame lies, with its header before it; valid until the next call of {@link #next} and as long as the
-     * bytes handed in.
+     * Returns the array that contains the current frame. It is valid until the next call of {@link #next}, and no
+     * longer than the input buffer.
      */
     byte[] array() {
         return array;
@@ -156,7 +161,7 @@ final class FrameReader {
         return length;
     }
 
-    /** Gives back the memory for frames in pieces, unless there is one. */
+    /** Releases the reassembly buffer, unless it holds an incomplete frame. */
     void rest() {
         if (!midFrame()) {
             partial = NOTHING;
@@ -164,7 +169,7 @@ final class FrameReader {
         }
     }
 
-    /** The bytes held in memory. */
+    /** Returns the size of the reassembly buffer. */
     int capacity() {
         return partial.length;
     }

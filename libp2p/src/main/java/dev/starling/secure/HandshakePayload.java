@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code NoiseHandshakePayload} (libp2p specs, noise, r5): who owns the static key of a handshake, and with which
- * multiplexers. Field 3 was early data in old drafts and is skipped.
+ * The {@code NoiseHandshakePayload} (libp2p specs, noise, r5), which binds the handshake's static key to an identity
+ * and lists the supported multiplexers. Field 3 was early data in old drafts and is skipped.
  *
- * @param identityKey the encoded host key
- * @param identitySig the host key's signature over the static key
- * @param muxers the extension {@code stream_muxers}; empty when absent or longer than the limit
+ * @param identityKey the encoded identity key
+ * @param identitySig the identity key's signature over the static key
+ * @param muxers the {@code stream_muxers} extension; empty if it is absent or exceeds the limit
  */
 record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxers) {
     private static final byte[] SIGNATURE_PREFIX =
@@ -26,7 +26,7 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
     private static final int EXTENSIONS = 4;
     private static final int STREAM_MUXERS = 2;
 
-    /** Our payload for the handshake with this static key. */
+    /** Creates our payload for a handshake with the given static key. */
     static HandshakePayload of(Identity identity, byte[] staticKey, List<String> muxers) {
         return new HandshakePayload(
                 PublicKey.ed25519(identity.publicKey()).encoded(),
@@ -34,12 +34,12 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
                 muxers);
     }
 
-    /** The same proof with other multiplexers, which it does not cover. */
+    /** Returns a copy with other multiplexers, which the signature does not cover. */
     HandshakePayload with(List<String> others) {
         return new HandshakePayload(identityKey, identitySig, others);
     }
 
-    /** What a host key signs. */
+    /** Returns the bytes that the identity key signs. */
     static byte[] signed(byte[] staticKey) {
         return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), Bytes.wrap(staticKey)).shared();
     }
@@ -54,7 +54,7 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
         return out.toArray();
     }
 
-    /** Reads a payload, which is at most as long as the limits permit. */
+    /** Decodes a payload whose size the caller has already limited. */
     static HandshakePayload decode(byte[] payload, int muxersMax) throws NoiseFailure {
         Bytes key = Bytes.EMPTY;
         Bytes signature = Bytes.EMPTY;
@@ -76,7 +76,7 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
         return new HandshakePayload(key, signature, seen > muxersMax ? List.of() : List.copyOf(muxers));
     }
 
-    /** Adds to {@code muxers} up to its limit; returns how many there were. */
+    /** Adds the listed multiplexers to {@code muxers} up to the limit, and returns how many were listed. */
     private static int extensions(ProtoReader in, List<String> muxers, int muxersMax) {
         int seen = 0;
         while (in.next()) {
@@ -90,7 +90,7 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
         return seen;
     }
 
-    /** The key that has signed {@code staticKey}. */
+    /** Verifies the signature over {@code staticKey}, and returns the identity key. */
     PublicKey verified(byte[] staticKey, ProofVerifier verifier) throws NoiseFailure {
         PublicKey key;
         try {

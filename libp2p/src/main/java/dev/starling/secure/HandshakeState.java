@@ -6,9 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The pattern XX (Noise §5.3, §7.5): three messages, after which each side knows the other's static key. */
+/**
+ * The Noise HandshakeState for the XX pattern (Noise §5.3, §7.5). After its three messages, each side knows the other's
+ * static key.
+ */
 final class HandshakeState {
-    /** The name that goes into the first hash. */
+    /** The protocol name, which initializes the handshake hash. */
     static final String PROTOCOL_NAME = "Noise_XX_25519_ChaChaPoly_SHA256";
 
     private enum Token {
@@ -19,7 +22,7 @@ final class HandshakeState {
         SE
     }
 
-    /** The tokens of each message; the initiator writes the first. */
+    /** The tokens of each message. The initiator sends the first message. */
     private static final List<List<Token>> XX =
             List.of(List.of(Token.E), List.of(Token.E, Token.EE, Token.S, Token.ES), List.of(Token.S, Token.SE));
 
@@ -32,12 +35,12 @@ final class HandshakeState {
     private byte @Nullable [] remoteEphemeral;
     private int messages;
 
-    /** The secrets have 32 bytes each; the ephemeral one is for this handshake alone. */
+    /** Creates the state. Both secrets have 32 bytes, and the ephemeral one must be used for this handshake only. */
     HandshakeState(boolean initiator, byte[] prologue, byte[] staticSecret, byte[] ephemeralSecret) {
         this(initiator, prologue, staticSecret, X25519.publicKey(staticSecret), ephemeralSecret);
     }
 
-    /** Where the static key's public half is known. */
+    /** Creates the state with a precomputed public static key. */
     HandshakeState(
             boolean initiator, byte[] prologue, byte[] staticSecret, byte[] staticPublic, byte[] ephemeralSecret) {
         this.initiator = initiator;
@@ -47,12 +50,12 @@ final class HandshakeState {
         symmetric.mixHash(prologue);
     }
 
-    /** Whether all three messages have passed. */
+    /** Returns whether all three messages have been exchanged. */
     boolean complete() {
         return messages == XX.size();
     }
 
-    /** The next message, ours, with this payload. */
+    /** Returns our next handshake message, with the given payload. */
     byte[] writeMessage(byte[] payload) throws NoiseFailure {
         ByteArrayOutputStream out = new ByteArrayOutputStream(128 + payload.length);
         for (Token token : XX.get(messages)) {
@@ -71,7 +74,7 @@ final class HandshakeState {
         return out.toByteArray();
     }
 
-    /** Takes the next message, the other side's, and returns its payload. */
+    /** Processes the remote peer's next handshake message, and returns its payload. */
     byte[] readMessage(byte[] message) throws NoiseFailure {
         int at = 0;
         for (Token token : XX.get(messages)) {
@@ -96,12 +99,16 @@ final class HandshakeState {
 
     private static byte[] take(byte[] message, int at, int length) throws NoiseFailure {
         if (length > message.length - at) {
-            throw new NoiseFailure("frame-too-short", "a handshake message of " + message.length + " bytes");
+            throw new NoiseFailure(
+                    "frame-too-short", "the handshake message of " + message.length + " bytes is too short");
         }
         return Arrays.copyOfRange(message, at, at + length);
     }
 
-    /** The first letter of the token names the initiator's key, the second the responder's. */
+    /**
+     * Performs the Diffie-Hellman operation of a token. The token's first letter names the initiator's key, and the
+     * second the responder's.
+     */
     private void mixDh(Token token) throws NoiseFailure {
         boolean localStatic = token == (initiator ? Token.SE : Token.ES);
         boolean remoteIsStatic = token == (initiator ? Token.ES : Token.SE);
@@ -111,16 +118,16 @@ final class HandshakeState {
         }
         byte[] shared = new byte[X25519.KEY_BYTES];
         if (!X25519.agree(localStatic ? staticSecret : ephemeralSecret, remote, shared)) {
-            throw new NoiseFailure("zero-dh", "a key of the other side has small order");
+            throw new NoiseFailure("zero-dh", "the remote peer sent a public key of small order");
         }
         symmetric.mixKey(shared);
         Arrays.fill(shared, (byte) 0);
     }
 
-    /** The other side's static key, once it has been received. */
+    /** Returns the remote peer's static key, which must have been received. */
     byte[] remoteStatic() {
         if (remoteStatic == null) {
-            throw new IllegalStateException("not yet received");
+            throw new IllegalStateException("the remote static key has not been received yet");
         }
         return remoteStatic;
     }

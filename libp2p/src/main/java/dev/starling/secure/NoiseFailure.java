@@ -1,6 +1,6 @@
 package dev.starling.secure;
 
-/** Why Noise failed. */
+/** A fatal error in the Noise handshake or transport. */
 final class NoiseFailure extends ChannelFailure {
     private static final long serialVersionUID = 1L;
 

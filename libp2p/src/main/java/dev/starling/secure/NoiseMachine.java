@@ -14,20 +14,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * libp2p's secure channel over Noise XX (libp2p specs, noise, r5; docs/protocol/noise.md): the handshake, in which each
- * side proves its host key, then the transport. One machine serves one connection.
+ * The libp2p Noise secure channel for one connection (libp2p specs, noise, r5; docs/protocol/noise.md). It runs the XX
+ * handshake, which authenticates both identity keys, and then encrypts the data.
  *
- * <p>No input makes it throw. What goes wrong becomes one {@code Fail}, after which everything is ignored; its codes are
- * {@code bad-mac}, {@code bad-signature}, {@code wrong-peer}, {@code zero-dh}, {@code bad-payload}, {@code
- * frame-too-long}, {@code frame-too-short}, {@code nonces-exhausted}, {@code ended-early}, {@code timeout} and, for
- * inputs that the driver must not give yet, {@code out-of-order}.
+ * <p>No input causes an exception. An error produces one {@code Fail}, after which all input is ignored. The codes are
+ * {@code bad-mac}, {@code bad-signature}, {@code wrong-peer}, {@code zero-dh}, {@code bad-payload},
+ * {@code frame-too-long}, {@code frame-too-short}, {@code nonces-exhausted}, {@code ended-early}, {@code timeout} and,
+ * for an input that the driver passes at the wrong time, {@code out-of-order}.
  *
- * <p>Noise does not announce an end: one that cuts no frame is {@code End}, and only the layer above can tell whether it
- * was meant. Bytes may be sent after it. The two directions share no buffer: whoever takes an {@code Up} may hand in
- * {@code FromAbove} at once.
+ * <p>Noise has no close notification. An end of the byte stream at a frame boundary produces {@code End}, and only the
+ * layer above can detect truncation. Sending is still possible afterwards. The two directions share no buffer, so the
+ * handler of an {@code Up} may pass in {@code FromAbove} immediately.
  */
 public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secured>> {
-    /** The id under which this channel is negotiated. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/noise";
 
     private enum Stage {
@@ -60,7 +60,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     private @Nullable HandshakeState handshake;
     private @Nullable Transport transport;
 
-    /** A machine for one connection. */
+    /** Creates the machine for one connection. */
     public NoiseMachine(NoiseSetup setup) {
         this.setup = setup;
     }
@@ -81,7 +81,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
                 case LayerInput.FromBelow(ByteBuffer data) -> fromBelow(data, env);
                 case LayerInput.FromAbove(ByteBuffer data) -> fromAbove(data, env);
                 case LayerInput.EndBelow() -> endBelow(env);
-                case LayerInput.EndAbove() -> {} // Noise does not announce an end
+                case LayerInput.EndAbove() -> {} // Noise has no close notification.
                 case LayerInput.Tick() -> tick(env);
             }
         } catch (ChannelFailure failure) {
@@ -91,7 +91,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void begin(Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         if (stage != Stage.NEW) {
-            throw new NoiseFailure("out-of-order", "the handshake has begun before");
+            throw new NoiseFailure("out-of-order", "the handshake has already begun");
         }
         deadlineNs = env.nowNs() + setup.limits().handshakeNs();
         NoiseStaticKey key = setup.staticKey().orElseGet(() -> NoiseStaticKey.make(setup.identity(), env.random()));
@@ -113,7 +113,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         if (stage == Stage.NEW || ended) {
-            throw new NoiseFailure("out-of-order", "bytes before the beginning or behind the end");
+            throw new NoiseFailure("out-of-order", "received data before Begin or after the end of the stream");
         }
         while (stage != Stage.FAILED && frames.next(data, lengthMin(), lengthMax())) {
             if (transport != null) {
@@ -142,13 +142,13 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         };
     }
 
-    /** One message of the handshake. */
+    /** Handles one handshake message. */
     private void message(byte[] message, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         HandshakeState state = requireHandshake();
         byte[] payload = state.readMessage(message);
         if (stage == Stage.MESSAGE_1) {
             byte[] second = state.writeMessage(ourPayload(setup.muxers()));
-            // Before it goes out: the answer may come at once.
+            // The stage changes before the message is sent, because the response may arrive synchronously.
             stage = Stage.MESSAGE_3;
             down(second, env);
             return;
@@ -158,12 +158,14 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         PublicKey remoteKey = theirs.verified(state.remoteStatic(), setup.verifier());
         PeerId remoteId = remoteKey.peerId();
         if (setup.expected().isPresent() && !setup.expected().get().equals(remoteId)) {
-            throw new NoiseFailure("wrong-peer", "expected " + setup.expected().get() + " but met " + remoteId);
+            throw new NoiseFailure(
+                    "wrong-peer", "expected " + setup.expected().get() + " but the remote peer is " + remoteId);
         }
         Optional<String> muxer;
         if (setup.initiator()) {
             muxer = firstOf(setup.muxers(), theirs.muxers());
-            // Only the one computed, as implementations differ in whose list decides.
+            // Send only the selected multiplexer, because implementations disagree about whose order of preference
+            // decides.
             down(state.writeMessage(ourPayload(muxer.stream().toList())), env);
         } else {
             muxer = firstOf(theirs.muxers(), setup.muxers());
@@ -173,19 +175,22 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private HandshakeState requireHandshake() {
         if (handshake == null) {
-            throw new IllegalStateException("there is a handshake in stage " + stage);
+            throw new IllegalStateException("the handshake state is missing in stage " + stage);
         }
         return handshake;
     }
 
     private byte[] ourPayload(List<String> muxers) {
         if (staticKey == null) {
-            throw new IllegalStateException("there is a static key in stage " + stage);
+            throw new IllegalStateException("the static key is missing in stage " + stage);
         }
         return staticKey.payload(muxers).encoded();
     }
 
-    /** The first entry of the initiator's list that the responder has, too (libp2p specs, inlined-muxer-negotiation). */
+    /**
+     * Returns the first entry of the initiator's list that the responder also supports (libp2p specs,
+     * inlined-muxer-negotiation).
+     */
     private static Optional<String> firstOf(List<String> initiators, List<String> responders) {
         return initiators.stream().filter(responders::contains).findFirst();
     }
@@ -210,7 +215,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         if (transport == null) {
-            throw new NoiseFailure("out-of-order", "bytes from above before the handshake was complete");
+            throw new NoiseFailure("out-of-order", "data was written before the handshake was complete");
         }
         transport.send(data, env);
     }
@@ -220,7 +225,8 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
             return;
         }
         if (transport == null || frames.midFrame()) {
-            throw new NoiseFailure("ended-early", "the other side ended in stage " + stage);
+            throw new NoiseFailure(
+                    "ended-early", "the remote peer closed the connection unexpectedly in Noise stage " + stage);
         }
         ended = true;
         env.out(new LayerOutput.End<>());
@@ -228,7 +234,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void tick(Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         if (env.nowNs() >= deadlineNs) {
-            throw new NoiseFailure("timeout", "the handshake took too long, in stage " + stage);
+            throw new NoiseFailure("timeout", "the Noise handshake timed out in stage " + stage);
         }
     }
 

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one handshake starts from.
+ * The parameters of one Noise handshake.
  *
- * @param identity our host key
- * @param staticKey the key that we use for all handshakes, signed by our host key; empty for a new one in this one
- * @param verifier of the other side's signature; shared by all connections
- * @param initiator whether we speak first; the dialer does
- * @param expected the peer that the other side must be; empty accepts any
- * @param muxers the multiplexers that we offer in the handshake, preferred first; empty to negotiate them afterwards
- * @param limits time and sizes
+ * @param identity our identity key
+ * @param staticKey the signed static key that all our handshakes share, or empty to generate one for this handshake
+ * @param verifier verifies the remote peer's signature; it is shared by all connections
+ * @param initiator whether we send the first message, which the dialer does
+ * @param expected the required remote peer id, or empty to accept any peer
+ * @param muxers the multiplexers that we offer in the handshake, in order of preference; empty to negotiate one
+ *     afterwards
+ * @param limits the timeout and size limits
  */
 public record NoiseSetup(
         Identity identity,
@@ -29,7 +30,7 @@ public record NoiseSetup(
         muxers = List.copyOf(muxers);
     }
 
-    /** With a static key for this handshake alone, and no memory. */
+    /** Creates a setup with a fresh static key and without a cache of verified signatures. */
     public NoiseSetup(
             Identity identity, boolean initiator, Optional<PeerId> expected, List<String> muxers, NoiseLimits limits) {
         this(identity, Optional.empty(), ProofVerifier.EACH_TIME, initiator, expected, muxers, limits);

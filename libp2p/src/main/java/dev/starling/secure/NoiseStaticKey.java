@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A static key of Noise with the host key's signature over it (libp2p specs, noise, r5, "Static Key Authentication"). The
- * specification lets a host use one for all handshakes while it runs, which saves each the making of a key and a
- * signature; forward secrecy rests on the ephemeral keys and on this one being forgotten at the end. Immutable.
+ * A Noise static key pair, signed with the host's identity key (libp2p specs, noise, r5, "Static Key Authentication").
+ * This class is immutable.
+ *
+ * <p>The specification lets a host use one static key for all handshakes of a process run, which saves a key generation
+ * and a signature per handshake. Forward secrecy relies on the ephemeral keys and on this key being discarded at exit.
  */
 public final class NoiseStaticKey {
     private final byte[] secret;
@@ -23,9 +25,9 @@ public final class NoiseStaticKey {
     }
 
     /**
-     * A new key of this host.
+     * Generates a static key for {@code identity}.
      *
-     * @param random a generator that nobody can predict
+     * @param random a cryptographically secure generator
      */
     public static NoiseStaticKey make(Identity identity, RandomGenerator random) {
         byte[] secret = new byte[X25519.KEY_BYTES];
@@ -41,12 +43,12 @@ public final class NoiseStaticKey {
         return publicKey;
     }
 
-    /** What a handshake says of whose key this is, and of our multiplexers. */
+    /** Returns the handshake payload that authenticates this key and lists the given multiplexers. */
     HandshakePayload payload(List<String> muxers) {
         return proof.with(muxers);
     }
 
-    /** Without the secret. */
+    /** Returns a description that omits the secret key. */
     @Override
     public String toString() {
         return "NoiseStaticKey[" + Bytes.wrap(publicKey) + "]";

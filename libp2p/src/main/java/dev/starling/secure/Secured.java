@@ -5,11 +5,12 @@ import dev.starling.identity.PublicKey;
 import java.util.Optional;
 
 /**
- * What a secure channel has established.
+ * The result of a secure channel handshake.
  *
- * @param remoteKey the other side's host key, proven
- * @param remoteId its peer id, derived from that key
- * @param muxer the stream multiplexer agreed on during the handshake; empty: negotiate it inside the channel
- * @param protocol the id of the security protocol, e.g. {@code /noise}
+ * @param remoteKey the remote peer's authenticated identity key
+ * @param remoteId the peer id derived from that key
+ * @param muxer the stream multiplexer selected during the handshake, or empty if it must be negotiated inside the
+ *     channel
+ * @param protocol the id of the security protocol, such as {@code /noise}
  */
 public record Secured(PublicKey remoteKey, PeerId remoteId, Optional<String> muxer, String protocol) {}

@@ -6,7 +6,7 @@ import dev.starling.identity.Hashes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Chaining key, transcript hash and the present key of a handshake (Noise §5.2), over SHA-256. */
+/** The Noise SymmetricState with SHA-256: the chaining key, the handshake hash and the current cipher (Noise §5.2). */
 final class SymmetricState {
     private static final byte[] ONE = {1};
     private static final byte[] TWO = {2};
@@ -15,11 +15,13 @@ final class SymmetricState {
     private byte[] h;
     private @Nullable CipherState cipher;
 
-    /** For a protocol whose name is exactly as long as a hash, and so stands for its own hash. */
+    /**
+     * Initializes the state. The protocol name must be exactly as long as a hash, so that it is used without hashing.
+     */
     SymmetricState(String protocolName) {
         h = protocolName.getBytes(US_ASCII);
         if (h.length != 32) {
-            throw new IllegalArgumentException(protocolName + " has not 32 bytes");
+            throw new IllegalArgumentException(protocolName + " is not 32 bytes long");
         }
         ck = h;
     }
@@ -31,11 +33,11 @@ final class SymmetricState {
     void mixKey(byte[] input) {
         byte[][] keys = hkdf(input);
         ck = keys[0];
-        // A key of the handshake serves for two or three messages: its counter needs no smaller bound.
+        // A handshake key encrypts only two or three messages, so its nonce needs no lower limit.
         cipher = new CipherState(keys[1], Long.MAX_VALUE);
     }
 
-    /** The plaintext itself while there is no key. */
+    /** Encrypts and hashes {@code plaintext}. Before the first key is set, it is returned unchanged. */
     byte[] encryptAndHash(byte[] plaintext) throws NoiseFailure {
         byte[] out = plaintext;
         if (cipher != null) {
@@ -46,7 +48,7 @@ final class SymmetricState {
         return out;
     }
 
-    /** {@code data} itself while there is no key. */
+    /** Decrypts and hashes {@code data}. Before the first key is set, it is returned unchanged. */
     byte[] decryptAndHash(byte[] data) throws NoiseFailure {
         byte[] out = data;
         if (cipher != null) {
@@ -57,23 +59,23 @@ final class SymmetricState {
         return out;
     }
 
-    /** How many bytes {@link #encryptAndHash} adds at present. */
+    /** Returns the number of bytes that {@link #encryptAndHash} currently adds. */
     int overhead() {
         return cipher == null ? 0 : CipherState.TAG_BYTES;
     }
 
-    /** The keys of the two directions, initiator to responder first. */
+    /** Returns the ciphers of both directions, initiator to responder first. */
     CipherState[] split(long messagesMax) {
         byte[][] keys = hkdf(CipherState.NO_AD);
         return new CipherState[] {new CipherState(keys[0], messagesMax), new CipherState(keys[1], messagesMax)};
     }
 
-    /** The transcript hash: both sides have the same one at the end, and nobody else's handshake has it. */
+    /** Returns the handshake hash. After the handshake it is the same on both sides and unique to this session. */
     byte[] handshakeHash() {
         return h.clone();
     }
 
-    /** Two outputs of HKDF (Noise §4.3). */
+    /** Computes HKDF with two outputs (Noise §4.3). */
     private byte[][] hkdf(byte[] input) {
         byte[] temp = Hashes.hmacSha256(ck, input);
         byte[] first = Hashes.hmacSha256(temp, ONE);

@@ -2,7 +2,7 @@ package dev.starling.secure;
 
 import java.util.Locale;
 
-/** What one side of TLS tells the other at the end (RFC 8446 §6). */
+/** A TLS alert description (RFC 8446 §6). */
 enum TlsAlert {
     CLOSE_NOTIFY(0),
     UNEXPECTED_MESSAGE(10),
@@ -40,7 +40,7 @@ enum TlsAlert {
         this.number = number;
     }
 
-    /** The code of a failure that this alert of the other side brings, e.g. {@code alert-bad-certificate}. */
+    /** Returns the failure code for a received alert, such as {@code alert-bad-certificate}. */
     static String code(int number) {
         for (TlsAlert alert : ALL) {
             if (alert.number == number) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The client's half of a handshake (RFC 8446 §2, appendix A.1). */
+/** The client side of the TLS handshake (RFC 8446 §2, appendix A.1). */
 final class TlsClient implements TlsHandshake.Side {
     private enum Stage {
         SERVER_HELLO,
@@ -56,7 +56,7 @@ final class TlsClient implements TlsHandshake.Side {
                 stage = Stage.FINISHED;
             }
             case FINISHED -> finished(message);
-            case DONE -> throw TlsFailure.unexpected("a handshake message behind Finished");
+            case DONE -> throw TlsFailure.unexpected("received a handshake message after Finished");
         }
     }
 
@@ -65,14 +65,15 @@ final class TlsClient implements TlsHandshake.Side {
         TlsHello.Server hello = TlsHello.Server.read(message);
         TlsKeyShare offered = share;
         if (offered == null) {
-            throw new IllegalStateException("an answer before the hello");
+            throw new IllegalStateException("received a ServerHello before the ClientHello was sent");
         }
         if (hello.retry()) {
             if (retried) {
-                throw TlsFailure.unexpected("a second HelloRetryRequest");
+                throw TlsFailure.unexpected("received a second HelloRetryRequest");
             }
             if (hello.group() == offered.group || !TlsKeyShare.GROUPS.contains(hello.group())) {
-                throw TlsFailure.illegal("asks for a key of group " + Integer.toHexString(hello.group()));
+                throw TlsFailure.illegal(
+                        "the HelloRetryRequest selects the invalid group 0x" + Integer.toHexString(hello.group()));
             }
             retried = true;
             common.retried();
@@ -81,7 +82,8 @@ final class TlsClient implements TlsHandshake.Side {
             return;
         }
         if (hello.group() != offered.group) {
-            throw TlsFailure.illegal("a key of group " + Integer.toHexString(hello.group()));
+            throw TlsFailure.illegal(
+                    "the server's key share uses the wrong group 0x" + Integer.toHexString(hello.group()));
         }
         byte[] shared = offered.agree(hello.exchanged());
         share = null;
@@ -101,11 +103,11 @@ final class TlsClient implements TlsHandshake.Side {
         if (alpn != null) {
             List<String> chosen = TlsHello.names(alpn);
             if (chosen.size() != 1 || !common.protocols().contains(chosen.getFirst())) {
-                throw TlsFailure.illegal("the server chooses another protocol than those that were offered");
+                throw TlsFailure.illegal("the server selected an ALPN protocol that was not offered");
             }
             protocol = Optional.of(chosen.getFirst());
         }
-        extensions.remove(TlsHello.SUPPORTED_GROUPS); // a hint for the next connection
+        extensions.remove(TlsHello.SUPPORTED_GROUPS); // This is only a hint for later connections.
         if (!extensions.isEmpty()) {
             throw TlsHello.unsupported(extensions.firstKey());
         }
@@ -116,17 +118,22 @@ final class TlsClient implements TlsHandshake.Side {
     private void certificateRequest(byte[] message) throws TlsFailure {
         if (TlsHandshake.type(message) == TlsMessages.CERTIFICATE) {
             throw new TlsFailure(
-                    TlsAlert.HANDSHAKE_FAILURE, "no-client-auth", "the server does not want to know who we are");
+                    TlsAlert.HANDSHAKE_FAILURE,
+                    "no-client-auth",
+                    "the server did not request a client certificate, which libp2p requires");
         }
         TlsHandshake.require(message, TlsMessages.CERTIFICATE_REQUEST);
         TlsReader in = TlsReader.body(message);
         if (in.opaque(1, 0).length != 0) {
-            throw TlsFailure.illegal("a request with a context");
+            throw TlsFailure.illegal("the CertificateRequest has a non-empty context");
         }
         byte[] schemes = in.extensions().get(TlsHello.SIGNATURE_ALGORITHMS);
         in.finish();
         if (schemes == null) {
-            throw new TlsFailure(TlsAlert.MISSING_EXTENSION, "missing-extension", "no signature algorithms");
+            throw new TlsFailure(
+                    TlsAlert.MISSING_EXTENSION,
+                    "missing-extension",
+                    "the CertificateRequest lacks the signature_algorithms extension");
         }
         common.verifies(schemes);
         common.received(message);
@@ -138,7 +145,7 @@ final class TlsClient implements TlsHandshake.Side {
         common.finished(message, secrets.serverHandshake);
         byte[] hash = common.transcriptHash();
         common.wire.openWith(secrets.serverTraffic(hash));
-        // Only now, and encrypted, the server learns who we are.
+        // The client reveals its identity only now, and under encryption.
         common.authenticate(secrets.clientHandshake);
         common.wire.sealWith(secrets.clientTraffic(hash));
         stage = Stage.DONE;

@@ -1,10 +1,10 @@
 package dev.starling.secure;
 
-/** Why TLS failed. */
+/** A fatal TLS error. */
 final class TlsFailure extends ChannelFailure {
     private static final long serialVersionUID = 1L;
 
-    /** What the other side is told. */
+    /** The alert that is sent to the remote peer. */
     final TlsAlert alert;
 
     TlsFailure(TlsAlert alert, String code, String reason) {
@@ -12,17 +12,17 @@ final class TlsFailure extends ChannelFailure {
         this.alert = alert;
     }
 
-    /** A message that is not built as RFC 8446 says. */
+    /** Returns the error for a message that does not have the structure that RFC 8446 defines. */
     static TlsFailure malformed(String reason) {
         return new TlsFailure(TlsAlert.DECODE_ERROR, "bad-message", reason);
     }
 
-    /** A message with a value that must not be there. */
+    /** Returns the error for a message with a forbidden value. */
     static TlsFailure illegal(String reason) {
         return new TlsFailure(TlsAlert.ILLEGAL_PARAMETER, "illegal-parameter", reason);
     }
 
-    /** A message that must not come now. */
+    /** Returns the error for a message that is not allowed in the current state. */
     static TlsFailure unexpected(String reason) {
         return new TlsFailure(TlsAlert.UNEXPECTED_MESSAGE, "unexpected-message", reason);
     }

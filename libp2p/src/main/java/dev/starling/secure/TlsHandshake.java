@@ -15,32 +15,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What client and server do alike (RFC 8446 §4.4): hash the transcript, authenticate themselves, and check the other
- * side. Works on messages; how they travel is for {@link Wire}.
+ * The handshake steps that client and server share (RFC 8446 §4.4): hashing the transcript, authenticating, and
+ * verifying the remote peer. It works on whole messages; {@link Wire} carries them.
  */
 final class TlsHandshake {
-    /** The records below and the machine around a handshake. */
+    /** The handshake's interface to the record layer and to the enclosing machine. */
     interface Wire {
         void send(byte[] message);
 
-        /** What is sent from now on is encrypted with keys from this secret. */
+        /** Encrypts all further outgoing records with keys derived from this secret. */
         void sealWith(byte[] secret);
 
-        /** What comes from now on is. */
+        /** Decrypts all further incoming records with keys derived from this secret. */
         void openWith(byte[] secret) throws TlsFailure;
 
         void complete(Secured secured);
     }
 
-    /** One of the two roles. */
+    /** The client or server role. */
     sealed interface Side permits TlsClient, TlsServer {
         void begin(Env<?> env);
 
-        /** The next message of the other side, with its header. */
+        /** Handles the remote peer's next handshake message, which includes its header. */
         void message(byte[] message, Env<?> env) throws TlsFailure;
     }
 
-    /** The protocol that stands for a muxer to be negotiated later. */
+    /** The ALPN protocol name that means that the multiplexer is negotiated later. */
     static final String LIBP2P = "libp2p";
 
     private static final byte[] SERVER_SIGNS = signed("TLS 1.3, server CertificateVerify");
@@ -64,25 +64,25 @@ final class TlsHandshake {
                 .toArray();
     }
 
-    /** The type of a message. */
+    /** Returns the type of a handshake message. */
     static int type(byte[] message) {
         return message[0] & 0xff;
     }
 
     static void require(byte[] message, int type) throws TlsFailure {
         if (type(message) != type) {
-            throw TlsFailure.unexpected("message " + type(message) + " where " + type + " should be");
+            throw TlsFailure.unexpected("expected handshake message type " + type + " but received " + type(message));
         }
     }
 
-    /** The names that we offer or accept by ALPN: our muxers, then none yet. */
+    /** Returns the ALPN protocols that we offer or accept: our multiplexers, followed by {@link #LIBP2P}. */
     List<String> protocols() {
         List<String> protocols = new ArrayList<>(setup.muxers());
         protocols.add(LIBP2P);
         return protocols;
     }
 
-    /** What the other side verifies, its extension signature_algorithms: chooses our certificate. */
+    /** Selects our certificate according to the remote peer's signature_algorithms extension. */
     void verifies(byte[] schemes) throws TlsFailure {
         TlsReader in = TlsReader.of(schemes);
         own = setup.certificates().preferred(in.numbers(2));
@@ -91,11 +91,11 @@ final class TlsHandshake {
             throw new TlsFailure(
                     TlsAlert.HANDSHAKE_FAILURE,
                     "no-common-signature",
-                    "the other side verifies neither ECDSA on P-256 nor Ed25519");
+                    "the remote peer accepts neither ECDSA P-256 nor Ed25519 signatures");
         }
     }
 
-    /** A message that has been received. */
+    /** Adds a received message to the transcript. */
     void received(byte[] message) {
         transcript.update(message);
     }
@@ -105,21 +105,24 @@ final class TlsHandshake {
         wire.send(message);
     }
 
-    /** Puts a hash in the place of the first ClientHello, since a HelloRetryRequest has come (RFC 8446 §4.4.1). */
+    /**
+     * Replaces the first ClientHello in the transcript with its hash, as a HelloRetryRequest requires (RFC 8446
+     * §4.4.1).
+     */
     void retried() {
         byte[] hash = transcript.soFar();
         transcript = new Sha256();
         transcript.update(TlsWriter.message(TlsMessages.MESSAGE_HASH, body -> body.bytes(hash)));
     }
 
-    /** Both hellos are in the transcript: derives the keys of the handshake. */
+    /** Derives the handshake secrets. Both hello messages must be in the transcript. */
     void agreed(byte[] shared) {
         secrets = new TlsSecrets(shared, transcript.soFar());
     }
 
     TlsSecrets secrets() {
         if (secrets == null) {
-            throw new IllegalStateException("no key exchange yet");
+            throw new IllegalStateException("the key exchange has not happened yet");
         }
         return secrets;
     }
@@ -128,11 +131,11 @@ final class TlsHandshake {
         return transcript.soFar();
     }
 
-    /** Certificate, CertificateVerify and Finished of ours. */
+    /** Sends our Certificate, CertificateVerify and Finished. */
     void authenticate(byte[] handshakeSecret) {
         HostCertificate ours = own;
         if (ours == null) {
-            throw new IllegalStateException("the other side has not said what it verifies");
+            throw new IllegalStateException("the remote peer's signature algorithms are not known yet");
         }
         send(TlsWriter.message(
                 TlsMessages.CERTIFICATE,
@@ -150,25 +153,31 @@ final class TlsHandshake {
         return Bytes.concat(Bytes.wrap(first), Bytes.wrap(second)).shared();
     }
 
-    /** Their Certificate: exactly one, with a host key that is the expected one. */
+    /**
+     * Handles the remote Certificate message. It must contain exactly one certificate, with the expected identity key.
+     */
     void certificate(byte[] message, Env<?> env) throws TlsFailure {
         require(message, TlsMessages.CERTIFICATE);
         TlsReader in = TlsReader.body(message);
         if (in.opaque(1, 0).length != 0) {
-            throw TlsFailure.illegal("a certificate for another request");
+            throw TlsFailure.illegal("the Certificate message has a non-empty request context");
         }
         TlsReader list = in.vector(3, 0);
         in.finish();
         if (!list.hasMore()) {
-            throw new TlsFailure(TlsAlert.CERTIFICATE_REQUIRED, "no-certificate", "the other side has no certificate");
+            throw new TlsFailure(
+                    TlsAlert.CERTIFICATE_REQUIRED, "no-certificate", "the remote peer sent no certificate");
         }
         Bytes der = Bytes.wrap(list.opaque(3, 1));
         if (!list.extensions().isEmpty()) {
             throw new TlsFailure(
-                    TlsAlert.UNSUPPORTED_EXTENSION, "unsupported-extension", "an extension of a certificate");
+                    TlsAlert.UNSUPPORTED_EXTENSION,
+                    "unsupported-extension",
+                    "the certificate entry has an extension that was not requested");
         }
         if (list.hasMore()) {
-            throw new TlsFailure(TlsAlert.BAD_CERTIFICATE, "certificate-chain", "more than one certificate");
+            throw new TlsFailure(
+                    TlsAlert.BAD_CERTIFICATE, "certificate-chain", "the remote peer sent more than one certificate");
         }
         check(der, env.epochMs());
         received(message);
@@ -189,13 +198,13 @@ final class TlsHandshake {
             throw new TlsFailure(
                     TlsAlert.BAD_CERTIFICATE,
                     "wrong-peer",
-                    "expected " + setup.expected().get() + " but met " + id);
+                    "expected " + setup.expected().get() + " but the remote peer is " + id);
         }
         remote = certificate;
         remoteId = id;
     }
 
-    /** Their CertificateVerify: the key of the certificate has signed this very handshake. */
+    /** Handles the remote CertificateVerify, which proves that the certificate's key has signed this handshake. */
     void certificateVerify(byte[] message) throws TlsFailure {
         require(message, TlsMessages.CERTIFICATE_VERIFY);
         TlsReader in = TlsReader.body(message);
@@ -204,7 +213,8 @@ final class TlsHandshake {
         in.finish();
         SignatureScheme scheme = SignatureScheme.ofNumber(number);
         if (scheme == null || !scheme.signsHandshakes()) {
-            throw TlsFailure.illegal("signed by scheme " + Integer.toHexString(number) + ", which we do not accept");
+            throw TlsFailure.illegal(
+                    "the CertificateVerify uses the unsupported signature scheme 0x" + Integer.toHexString(number));
         }
         byte[] content = concat(setup.initiator() ? SERVER_SIGNS : CLIENT_SIGNS, transcript.soFar());
         if (remote == null || !remote.verify(scheme, content, signature)) {
@@ -216,21 +226,24 @@ final class TlsHandshake {
         received(message);
     }
 
-    /** Their Finished: both have seen the same messages. */
+    /** Handles the remote Finished, which proves that both sides have the same transcript. */
     void finished(byte[] message, byte[] handshakeSecret) throws TlsFailure {
         require(message, TlsMessages.FINISHED);
         byte[] expected = TlsWriter.message(
                 TlsMessages.FINISHED, body -> body.bytes(TlsSecrets.verifyData(handshakeSecret, transcript.soFar())));
         if (!MessageDigest.isEqual(expected, message)) {
-            throw new TlsFailure(TlsAlert.DECRYPT_ERROR, "bad-finished", "the two sides have seen different messages");
+            throw new TlsFailure(
+                    TlsAlert.DECRYPT_ERROR,
+                    "bad-finished",
+                    "the Finished message does not match the handshake transcript");
         }
         received(message);
     }
 
-    /** What has been established, with the protocol that ALPN has chosen. */
+    /** Returns the result of the handshake, given the protocol that ALPN has selected. */
     Secured secured(Optional<String> protocol) {
         if (remote == null || remoteId == null) {
-            throw new IllegalStateException("nobody has been authenticated");
+            throw new IllegalStateException("the remote peer has not been authenticated");
         }
         return new Secured(
                 remote.hostKey(), remoteId, protocol.filter(name -> !name.equals(LIBP2P)), TlsMachine.PROTOCOL);

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The hello messages (RFC 8446 §4.1) and the extensions in them, as far as libp2p has a use for them. */
+/** Encodes and decodes the TLS hello messages (RFC 8446 §4.1), with the extensions that libp2p needs. */
 final class TlsHello {
     static final int TLS_1_3 = 0x0304;
     static final int TLS_1_2 = 0x0303;
-    /** The one that all have to implement (RFC 8446 §9.1). */
+    /** The mandatory cipher suite (RFC 8446 §9.1). */
     static final int TLS_AES_128_GCM_SHA256 = 0x1301;
 
     static final int SUPPORTED_GROUPS = 10;
@@ -26,7 +26,7 @@ final class TlsHello {
 
     static final int RANDOM_BYTES = 32;
 
-    /** ServerHello with this random is a HelloRetryRequest: SHA-256 of that word. */
+    /** The random value that marks a ServerHello as a HelloRetryRequest: the SHA-256 hash of that name. */
     static final byte[] RETRY_RANDOM = Bytes.fromHex("cf21ad74e59a6111be1d8c021e65b891c2a211167abb8c5e079e09e2c8a8339c")
             .toArray();
 
@@ -35,7 +35,7 @@ final class TlsHello {
 
     private TlsHello() {}
 
-    /** ClientHello, without a session id: nothing between us and the peer needs to be fooled by TLS 1.2's looks. */
+    /** Encodes a ClientHello. The session id is empty, because middlebox compatibility mode is not needed. */
     static byte[] client(byte[] random, TlsKeyShare share, List<String> protocols, byte @Nullable [] cookie) {
         return TlsWriter.message(
                 TlsMessages.CLIENT_HELLO,
@@ -68,7 +68,7 @@ final class TlsHello {
         out.number(2, share.group).opaque(2, share.exchanged);
     }
 
-    /** ProtocolNameList (RFC 7301 §3.1). */
+    /** Writes a ProtocolNameList (RFC 7301 §3.1). */
     static void names(TlsWriter out, List<String> protocols) {
         out.vector(
                 2,
@@ -76,7 +76,7 @@ final class TlsHello {
                         name -> list.opaque(1, Bytes.utf8(name).shared())));
     }
 
-    /** A ProtocolNameList; a longer one than anybody needs is cut. */
+    /** Reads a ProtocolNameList. An excessively long list is truncated. */
     static List<String> names(byte[] extension) throws TlsFailure {
         TlsReader in = TlsReader.of(extension);
         TlsReader list = in.vector(2, 2);
@@ -91,12 +91,12 @@ final class TlsHello {
         return names;
     }
 
-    /** ServerHello. */
+    /** Encodes a ServerHello. */
     static byte[] server(byte[] random, byte[] sessionId, TlsKeyShare share) {
         return server(random, sessionId, in -> share(in, share));
     }
 
-    /** HelloRetryRequest: asks for a key share of this group. */
+    /** Encodes a HelloRetryRequest that asks for a key share of the given group. */
     static byte[] retry(byte[] sessionId, int group) {
         return server(RETRY_RANDOM, sessionId, in -> in.number(2, group));
     }
@@ -116,9 +116,9 @@ final class TlsHello {
                                         .extension(KEY_SHARE, keyShare)));
     }
 
-    /** What a client says. */
+    /** A decoded ClientHello. */
     record Client(byte[] sessionId, SortedMap<Integer, byte[]> extensions) {
-        /** Reads and checks what does not depend on us. */
+        /** Decodes a ClientHello, and performs the checks that do not depend on our configuration. */
         static Client read(byte[] message) throws TlsFailure {
             TlsReader in = TlsReader.body(message);
             in.number(2);
@@ -133,16 +133,18 @@ final class TlsHello {
                 throw new TlsFailure(TlsAlert.PROTOCOL_VERSION, "tls-version", "the client does not offer TLS 1.3");
             }
             if (compressions.length != 1 || compressions[0] != 0) {
-                throw TlsFailure.illegal("compression in TLS 1.3");
+                throw TlsFailure.illegal("the client offers compression, which TLS 1.3 forbids");
             }
             if (!suite) {
                 throw new TlsFailure(
-                        TlsAlert.HANDSHAKE_FAILURE, "no-common-cipher", "the client has no TLS_AES_128_GCM_SHA256");
+                        TlsAlert.HANDSHAKE_FAILURE,
+                        "no-common-cipher",
+                        "the client does not offer TLS_AES_128_GCM_SHA256");
             }
             return new Client(sessionId, extensions);
         }
 
-        /** An extension without which the handshake cannot go on. */
+        /** Returns a mandatory extension, and fails the handshake if it is missing. */
         byte[] required(int type) throws TlsFailure {
             return TlsHello.required(extensions, type);
         }
@@ -151,7 +153,7 @@ final class TlsHello {
             return TlsReader.of(required(SUPPORTED_GROUPS)).listHas(2, group);
         }
 
-        /** The client's key of this group, or null. */
+        /** Returns the client's key share for the group, or null. */
         byte @Nullable [] share(int group) throws TlsFailure {
             TlsReader in = TlsReader.of(required(KEY_SHARE));
             TlsReader list = in.vector(2, 0);
@@ -161,7 +163,8 @@ final class TlsHello {
                 int offered = list.number(2);
                 byte[] exchanged = list.opaque(2, 1);
                 if (offered == group && found != null) {
-                    throw TlsFailure.illegal("two keys of group " + Integer.toHexString(group));
+                    throw TlsFailure.illegal(
+                            "the client sent two key shares for group 0x" + Integer.toHexString(group));
                 }
                 found = offered == group ? exchanged : found;
             }
@@ -169,7 +172,7 @@ final class TlsHello {
         }
     }
 
-    /** What a server says: its key, or in a HelloRetryRequest none but the group that it wants. */
+    /** A decoded ServerHello with its key share, or a HelloRetryRequest with only the requested group. */
     record Server(boolean retry, int group, byte[] exchanged, byte @Nullable [] cookie) {
         static Server read(byte[] message) throws TlsFailure {
             TlsReader in = TlsReader.body(message);
@@ -182,10 +185,11 @@ final class TlsHello {
             in.finish();
             byte[] version = extensions.remove(SUPPORTED_VERSIONS);
             if (version == null || TlsReader.of(version).number(2) != TLS_1_3 || version.length != 2) {
-                throw new TlsFailure(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server does not choose TLS 1.3");
+                throw new TlsFailure(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server did not select TLS 1.3");
             }
             if (sessionId.length != 0 || suite != TLS_AES_128_GCM_SHA256 || compression != 0) {
-                throw TlsFailure.illegal("the server chooses what was not offered");
+                throw TlsFailure.illegal(
+                        "the server selected a session id, cipher suite or compression method that was not offered");
             }
             TlsReader share = TlsReader.of(required(extensions, KEY_SHARE));
             extensions.remove(KEY_SHARE);
@@ -204,13 +208,13 @@ final class TlsHello {
         return new TlsFailure(
                 TlsAlert.UNSUPPORTED_EXTENSION,
                 "unsupported-extension",
-                "the server answers extension " + extension + ", which was not offered");
+                "the server sent extension " + extension + ", which was not offered");
     }
 
     private static byte[] readSessionId(TlsReader in) throws TlsFailure {
         byte[] sessionId = in.opaque(1, 0);
         if (sessionId.length > SESSION_ID_BYTES_MAX) {
-            throw TlsFailure.malformed("a session id of " + sessionId.length + " bytes");
+            throw TlsFailure.malformed("the session id of " + sessionId.length + " bytes is too long");
         }
         return sessionId;
     }
@@ -218,7 +222,10 @@ final class TlsHello {
     private static byte[] required(SortedMap<Integer, byte[]> extensions, int type) throws TlsFailure {
         byte[] found = extensions.get(type);
         if (found == null) {
-            throw new TlsFailure(TlsAlert.MISSING_EXTENSION, "missing-extension", "no extension " + type);
+            throw new TlsFailure(
+                    TlsAlert.MISSING_EXTENSION,
+                    "missing-extension",
+                    "the hello message lacks the required extension " + type);
         }
         return found;
     }

@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Records that come (RFC 8446 §5): decrypts them, and puts handshake messages together. */
+/** The receiving half of the TLS record layer (RFC 8446 §5). It decrypts records and reassembles handshake messages. */
 final class TlsInlet {
-    /** The longest record that may come: 2^14 bytes of plaintext, and 256 for type, padding and tag. */
+    /** The maximum size of a received record: 2^14 bytes of plaintext, plus 256 for content type, padding and tag. */
     static final int RECORD_BYTES_MAX = TlsOutlet.PLAINTEXT_BYTES_MAX + 256;
 
     private static final int GATHERED_BYTES_MAX = TlsOutlet.RECORDS_AT_ONCE * RECORD_BYTES_MAX;
-    /** Records up to this long get an array of their own: an idle connection holds the last one, which is short. */
+    /** Records up to this size get an array of their own, so that an idle connection holds only one small array. */
     private static final int SMALL_BYTES = 4096;
-    /** After so many small records in turn, the large array is let go. */
+    /** The number of consecutive small records after which the large array is released. */
     private static final int SMALL_IN_TURN = 8;
 
     private static final byte[] NOTHING = {};
@@ -22,7 +22,10 @@ final class TlsInlet {
     private @Nullable TlsKeys keys;
     private byte[] in = NOTHING;
     private ByteBuffer lent = ByteBuffer.wrap(in);
-    /** The application's bytes at the beginning of {@link #in} that have not been handed up; the present record lies behind them. */
+    /**
+     * The amount of application data at the start of {@link #in} that has not been passed up yet. The current record
+     * follows it.
+     */
     private int gathered;
 
     private int from;
@@ -33,39 +36,39 @@ final class TlsInlet {
         messages = new TlsMessages(messageBytesMax);
     }
 
-    /** The records from here on have these keys; the present message has to be the last one before. */
+    /** Uses the given keys for all further records. A handshake message must not span the key change. */
     void openWith(TlsKeys next) throws TlsFailure {
         if (messages.midMessage()) {
-            throw TlsFailure.unexpected("a message goes on behind a change of keys");
+            throw TlsFailure.unexpected("a handshake message spans a key change");
         }
         keys = next;
     }
 
-    /** After the other side's KeyUpdate. */
+    /** Switches to the next keys after the remote peer's KeyUpdate. */
     void keyUpdated() throws TlsFailure {
         TlsKeys present = keys;
         if (present == null) {
-            throw new IllegalStateException("there is no key to be changed");
+            throw new IllegalStateException("cannot update the keys before any are set");
         }
         openWith(present.next());
     }
 
-    /** Goes to the next record; false when {@code data} has been taken and more is needed. */
+    /** Advances to the next record. Returns false if {@code data} has been consumed and more bytes are needed. */
     boolean next(ByteBuffer data) throws ChannelFailure {
         return frames.next(data, 0, RECORD_BYTES_MAX);
     }
 
-    /** The type in the record's header. */
+    /** Returns the content type in the record's header. */
     int headerType() {
         return frames.array()[frames.from() - TlsOutlet.HEADER_BYTES] & 0xff;
     }
 
-    /** The bytes of the record, with its header. */
+    /** Returns the size of the record including its header. */
     int recordBytes() {
         return TlsOutlet.HEADER_BYTES + frames.length();
     }
 
-    /** Whether this is the change_cipher_spec that some send for the sake of middleboxes (RFC 8446 §5). */
+    /** Returns whether this is the change_cipher_spec record of middlebox compatibility mode (RFC 8446 §5). */
     boolean isCompatibilityRecord() {
         return headerType() == TlsOutlet.CHANGE_CIPHER_SPEC
                 && frames.length() == 1
@@ -73,10 +76,11 @@ final class TlsInlet {
     }
 
     /**
-     * Decrypts the record, where there are keys; returns its type. The content is then what {@link #plaintext} shows.
+     * Decrypts the record if keys are set, and returns its content type. {@link #plaintext} then returns the content.
      *
-     * @param alertsInClear whether a side that fails before it has keys may still complain: in the handshake. A forged
-     *     alert can end a handshake, but so can whoever cuts the connection; later it must not, least of all as an end.
+     * @param alertsInClear whether unencrypted alerts are accepted. This applies during the handshake, where the remote
+     *     peer may fail before it has keys. An attacker who can forge an alert then could equally cut the connection.
+     *     Later, a forged alert must have no effect, least of all as close_notify
      */
     int open(boolean alertsInClear) throws TlsFailure {
         int type = headerType();
@@ -89,26 +93,26 @@ final class TlsInlet {
             return checked(type);
         }
         if (type != TlsOutlet.APPLICATION_DATA) {
-            throw TlsFailure.unexpected("a record of type " + type + " that is not encrypted");
+            throw TlsFailure.unexpected("received an unencrypted record of type " + type);
         }
         int opened = present.open(frames.array(), TlsOutlet.HEADER_BYTES, frames.from(), frames.length(), in, from);
         if (opened < 0) {
             throw new TlsFailure(
                     TlsAlert.BAD_RECORD_MAC,
                     "bad-mac",
-                    "record " + (present.records() - 1) + " of " + frames.length() + " bytes is not authentic");
+                    "record " + (present.records() - 1) + " of " + frames.length() + " bytes failed authentication");
         }
         return innerType(opened);
     }
 
-    /** The type stands behind the content, then zeros may follow (RFC 8446 §5.2). */
+    /** Returns the inner content type, which follows the content and may be padded with zeros (RFC 8446 §5.2). */
     private int innerType(int opened) throws TlsFailure {
         int last = from + opened - 1;
         while (last >= from && in[last] == 0) {
             last--;
         }
         if (last < from) {
-            throw TlsFailure.unexpected("a record of padding only");
+            throw TlsFailure.unexpected("received a record that contains only padding");
         }
         length = last - from;
         return checked(in[last] & 0xff);
@@ -116,14 +120,17 @@ final class TlsInlet {
 
     private int checked(int type) throws TlsFailure {
         if (length > TlsOutlet.PLAINTEXT_BYTES_MAX) {
-            throw new TlsFailure(TlsAlert.RECORD_OVERFLOW, "frame-too-long", "a plaintext of " + length + " bytes");
+            throw new TlsFailure(
+                    TlsAlert.RECORD_OVERFLOW,
+                    "frame-too-long",
+                    "the record's plaintext of " + length + " bytes is too long");
         }
         boolean handshake = type == TlsOutlet.HANDSHAKE;
         if (messages.midMessage() && !handshake) {
-            throw TlsFailure.unexpected("a record of type " + type + " inside a handshake message");
+            throw TlsFailure.unexpected("received a record of type " + type + " inside a handshake message");
         }
         if (length == 0 && type != TlsOutlet.APPLICATION_DATA) {
-            throw TlsFailure.unexpected("an empty record of type " + type);
+            throw TlsFailure.unexpected("received an empty record of type " + type);
         }
         if (handshake) {
             messages.add(in, from, length);
@@ -131,18 +138,18 @@ final class TlsInlet {
         return type;
     }
 
-    /** The content of the record, lent until the next one. */
+    /** Returns the content of the record. The buffer is valid until the next record. */
     ByteBuffer plaintext() {
         return lend(from, length);
     }
 
-    /** Keeps the content of the record behind that of those before it; false where it has none. */
+    /** Appends the record's content to the gathered application data. Returns false if the record is empty. */
     boolean gather() {
         gathered += length;
         return length > 0;
     }
 
-    /** Whether the record that {@link #next} went to can be opened behind what has been gathered. */
+    /** Returns whether the current record fits into the buffer after the gathered data. */
     boolean hasRoom() {
         return gathered + frames.length() <= GATHERED_BYTES_MAX;
     }
@@ -151,7 +158,7 @@ final class TlsInlet {
         return gathered > 0;
     }
 
-    /** Takes what has been gathered, lent until the next record is opened. */
+    /** Removes and returns the gathered data. The buffer is valid until the next record is decrypted. */
     ByteBuffer takeGathered() {
         int bytes = gathered;
         gathered = 0;
@@ -162,17 +169,17 @@ final class TlsInlet {
         return lent.clear().order(ByteOrder.BIG_ENDIAN).limit(at + bytes).position(at);
     }
 
-    /** The next handshake message that is whole, or null. */
+    /** Returns the next complete handshake message, or null. */
     byte @Nullable [] message() throws TlsFailure {
         return messages.next();
     }
 
-    /** Whether part of a record or of a handshake message has arrived and the rest not. */
+    /** Returns whether an incomplete record or handshake message has been received. */
     boolean midway() {
         return frames.midFrame() || messages.midMessage();
     }
 
-    /** Grows as the records do. */
+    /** Sizes the buffer according to the recent records. */
     private void makeRoom(int recordBytes) {
         int bytes = gathered + recordBytes;
         smallInTurn = bytes <= SMALL_BYTES ? smallInTurn + 1 : 0;
@@ -187,7 +194,7 @@ final class TlsInlet {
         lent = ByteBuffer.wrap(in);
     }
 
-    /** Gives back what can be had again. */
+    /** Releases the buffers and the cipher, which are recreated on demand. */
     void rest() {
         frames.rest();
         in = NOTHING;
@@ -197,7 +204,7 @@ final class TlsInlet {
         }
     }
 
-    /** The bytes held in memory. */
+    /** Returns the total size of the buffers. */
     int capacity() {
         return frames.capacity() + in.length;
     }

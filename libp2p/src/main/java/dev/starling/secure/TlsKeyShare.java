@@ -6,16 +6,16 @@ import dev.starling.identity.X25519;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One side's half of a key exchange (RFC 8446 §4.2.8): X25519, or P-256 for peers that have nothing else. */
+/** One side's ephemeral key share (RFC 8446 §4.2.8): X25519, or P-256 for peers that support nothing else. */
 final class TlsKeyShare {
     static final int X25519_GROUP = 0x001d;
     static final int P256_GROUP = 0x0017;
 
-    /** In our order of preference: X25519 costs less. */
+    /** The supported groups in order of preference. X25519 is faster. */
     static final List<Integer> GROUPS = List.of(X25519_GROUP, P256_GROUP);
 
     final int group;
-    /** What the other side gets. */
+    /** The public key that is sent to the remote peer. */
     final byte[] exchanged;
 
     private final byte[] x25519;
@@ -28,7 +28,7 @@ final class TlsKeyShare {
         this.p256 = p256;
     }
 
-    /** A fresh one. */
+    /** Generates a key share. */
     static TlsKeyShare make(int group, Env<?> env) {
         if (group == P256_GROUP) {
             P256 pair = P256.generate(env.random());
@@ -39,14 +39,14 @@ final class TlsKeyShare {
         return new TlsKeyShare(group, X25519.publicKey(secret), secret, null);
     }
 
-    /** The shared secret. */
+    /** Returns the shared secret. */
     byte[] agree(byte[] theirs) throws TlsFailure {
         byte[] shared = p256 == null ? x25519(theirs) : p256.agree(theirs);
         if (shared == null) {
             throw new TlsFailure(
                     TlsAlert.ILLEGAL_PARAMETER,
                     "bad-key-share",
-                    "no usable key of group " + Integer.toHexString(group));
+                    "the remote peer sent an invalid key share for group 0x" + Integer.toHexString(group));
         }
         return shared;
     }

@@ -4,8 +4,8 @@ import dev.starling.identity.AesGcm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The traffic keys of one direction, with the number of the next record (RFC 8446 §5.3, §7.3). They are derived when they
- * are needed, so that a quiet connection keeps no more than the secret.
+ * The traffic keys of one direction and the sequence number of the next record (RFC 8446 §5.3, §7.3). The keys are
+ * derived on demand, so an idle connection stores only the secret.
  */
 final class TlsKeys {
     private final byte[] secret;
@@ -27,28 +27,28 @@ final class TlsKeys {
         return ready;
     }
 
-    /** The keys after a KeyUpdate (RFC 8446 §7.2). */
+    /** Returns the keys that apply after a KeyUpdate (RFC 8446 §7.2). */
     TlsKeys next() {
         return new TlsKeys(TlsSecrets.expandLabel(secret, "traffic upd", TlsSecrets.NO_CONTEXT, TlsSecrets.HASH_BYTES));
     }
 
-    /** How many records have passed under these keys. */
+    /** Returns the number of records processed with these keys. */
     long records() {
         return sequence;
     }
 
-    /** Encrypts in place the {@code length} bytes behind a header; there is room for the tag. */
+    /** Encrypts in place the {@code length} bytes that follow a header. The array must have room for the tag. */
     void seal(byte[] record, int headerAt, int headerBytes, int length) {
         int from = headerAt + headerBytes;
         aead().seal(sequence++, record, headerAt, headerBytes, record, from, length, record, from);
     }
 
-    /** Decrypts a record behind its header to {@code out}; returns the length, or −1 when it is not authentic. */
+    /** Decrypts a record body into {@code out}. Returns the plaintext length, or −1 if authentication fails. */
     int open(byte[] in, int headerBytes, int from, int length, byte[] out, int to) {
         return aead().open(sequence++, in, from - headerBytes, headerBytes, in, from, length, out, to);
     }
 
-    /** Gives back what can be made again. */
+    /** Releases the cipher, which is recreated on demand. */
     void rest() {
         aead = null;
     }

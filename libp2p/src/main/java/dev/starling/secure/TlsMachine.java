@@ -8,30 +8,30 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * libp2p's secure channel over TLS 1.3 (libp2p specs, tls, r0; RFC 8446; docs/protocol/tls.md): the handshake, in which
- * each side proves its host key by a certificate, then the transport. One machine serves one connection.
+ * The libp2p TLS 1.3 secure channel for one connection (libp2p specs, tls, r0; RFC 8446; docs/protocol/tls.md). It runs
+ * the handshake, in which each side proves its identity key with a certificate, and then encrypts the data.
  *
- * <p>No input makes it throw. What goes wrong becomes one {@code Fail}, after which everything is ignored; before it the
- * other side gets an alert. The codes are listed in docs/protocol/tls.md; those that begin with {@code alert-} are what
- * the other side has said.
+ * <p>No input causes an exception. An error sends an alert to the remote peer and produces one {@code Fail}, after
+ * which all input is ignored. The codes are listed in docs/protocol/tls.md; those that begin with {@code alert-} are
+ * alerts from the remote peer.
  *
- * <p>The client is ready before the server has checked its certificate: a client that is refused learns so by an alert
- * after {@code Ready}. An end that the other side has announced is {@code End}, one that it has not is {@code
- * truncated}. {@code EndAbove} announces ours; bytes from below may still come. The two directions share no buffer:
- * whoever takes an {@code Up} may hand in {@code FromAbove} at once.
+ * <p>The client is ready before the server has verified its certificate, so a rejected client receives the alert after
+ * {@code Ready}. A close_notify from the remote peer produces {@code End}; an end of the byte stream without one fails
+ * with {@code truncated}. {@code EndAbove} sends our close_notify, and data may still arrive afterwards. The two
+ * directions share no buffer, so the handler of an {@code Up} may pass in {@code FromAbove} immediately.
  *
- * <p>How long the handshake may take is for who stacks the layers to say. The only deadline is the one at which a quiet
- * connection gives its buffers back.
+ * <p>The owner of the layer stack enforces the handshake timeout. This machine's only deadline releases the buffers of
+ * an idle connection.
  */
 public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured>> {
-    /** The id under which this channel is negotiated. */
+    /** The protocol id. */
     public static final String PROTOCOL = "/tls/1.0.0";
 
     private enum Stage {
         NEW,
         HANDSHAKE,
         TRANSPORT,
-        /** The other side has announced its end; we may still send. */
+        /** The remote peer has sent close_notify. We may still send. */
         ENDED,
         FAILED
     }
@@ -48,14 +48,14 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private long usedNs;
     private long restNs = Env.NEVER;
 
-    /** A machine for one connection. */
+    /** Creates the machine for one connection. */
     public TlsMachine(TlsSetup setup) {
         this.setup = setup;
         inlet = new TlsInlet(setup.limits().handshakeBytesMax());
         outlet = new TlsOutlet(setup.limits().recordsPerKeyMax());
     }
 
-    /** What the handshake does to the records. */
+    /** Connects the handshake to the record layer. */
     private final class Wire implements TlsHandshake.Wire {
         @Override
         public void send(byte[] message) {
@@ -104,7 +104,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void begin(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         if (stage != Stage.NEW) {
-            throw new ChannelFailure("out-of-order", "the handshake has begun before");
+            throw new ChannelFailure("out-of-order", "the handshake has already begun");
         }
         stage = Stage.HANDSHAKE;
         TlsHandshake common = new TlsHandshake(setup, new Wire());
@@ -115,7 +115,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         if (stage == Stage.NEW) {
-            throw new ChannelFailure("out-of-order", "bytes before the beginning");
+            throw new ChannelFailure("out-of-order", "received data before Begin");
         }
         used(env);
         try {
@@ -123,11 +123,11 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
                 record(env);
             }
         } finally {
-            // What was authentic counts, also where a later record is not.
+            // Authenticated data is delivered even if a later record fails.
             handUp(env);
         }
         if (stage == Stage.ENDED) {
-            data.position(data.limit()); // what follows an announced end is ignored (RFC 8446 §6.1)
+            data.position(data.limit()); // Data after close_notify is ignored (RFC 8446 §6.1).
         }
     }
 
@@ -138,7 +138,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
                 throw new TlsFailure(
                         TlsAlert.HANDSHAKE_FAILURE,
                         "handshake-too-long",
-                        "more than " + setup.limits().handshakeBytesMax() + " bytes before the handshake is complete");
+                        "received more than " + setup.limits().handshakeBytesMax()
+                                + " bytes before the handshake was complete");
             }
             if (inlet.isCompatibilityRecord()) {
                 return;
@@ -158,13 +159,13 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             case TlsOutlet.APPLICATION_DATA -> data(env);
             case TlsOutlet.HANDSHAKE -> messages(env);
             case TlsOutlet.ALERT -> alert(env);
-            default -> throw TlsFailure.unexpected("a record of type " + type);
+            default -> throw TlsFailure.unexpected("received a record of the unexpected type " + type);
         }
     }
 
     private void data(Env<? super LayerOutput<Secured>> env) throws TlsFailure {
         if (stage == Stage.HANDSHAKE) {
-            throw TlsFailure.unexpected("bytes before the handshake is complete");
+            throw TlsFailure.unexpected("received application data before the handshake was complete");
         }
         if (!inlet.gather()) {
             withoutData();
@@ -172,7 +173,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         }
         recordsWithoutData = 0;
         if (inlet.plaintext().remaining() < TlsOutlet.PLAINTEXT_BYTES_MAX) {
-            // Only full records are waited for, so that a connection with small ones holds little.
+            // Only full records are batched, so that a connection with small records needs little memory.
             handUp(env);
         }
     }
@@ -186,7 +187,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private void withoutData() throws TlsFailure {
         recordsWithoutData++;
         if (recordsWithoutData > setup.limits().recordsWithoutDataMax()) {
-            throw TlsFailure.unexpected(recordsWithoutData + " records without bytes in a row");
+            throw TlsFailure.unexpected(recordsWithoutData + " consecutive records contained no application data");
         }
     }
 
@@ -212,26 +213,26 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             side = null;
             secured = null;
             stage = Stage.TRANSPORT;
-            // The last flight goes first: whoever is told may send at once.
+            // The last flight is flushed first, because the handler of Ready may send immediately.
             outlet.flush(env);
             env.out(new LayerOutput.Ready<>(result));
         }
     }
 
-    /** A message after the handshake (RFC 8446 §4.6). */
+    /** Handles a post-handshake message (RFC 8446 §4.6). */
     private void laterMessage(byte[] message) throws TlsFailure {
         int type = TlsHandshake.type(message);
         if (type == TlsMessages.NEW_SESSION_TICKET && setup.initiator()) {
-            return; // sessions are never resumed
+            return; // Sessions are never resumed.
         }
         if (type != TlsMessages.KEY_UPDATE) {
-            throw TlsFailure.unexpected("message " + type + " after the handshake");
+            throw TlsFailure.unexpected("received message type " + type + " after the handshake");
         }
         TlsReader in = TlsReader.body(message);
         int requested = in.number(1);
         in.finish();
         if (requested > 1) {
-            throw TlsFailure.illegal("a key update of kind " + requested);
+            throw TlsFailure.illegal("the KeyUpdate has the invalid request value " + requested);
         }
         inlet.keyUpdated();
         if (requested == 1 && !endedAbove) {
@@ -242,7 +243,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private void alert(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         ByteBuffer content = inlet.plaintext();
         if (content.remaining() != 2) {
-            throw TlsFailure.malformed("an alert of " + content.remaining() + " bytes");
+            throw TlsFailure.malformed("the alert has " + content.remaining() + " bytes instead of 2");
         }
         int number = content.get(content.position() + 1) & 0xff;
         if (number == TlsAlert.USER_CANCELED.number) {
@@ -251,19 +252,20 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             stage = Stage.ENDED;
             env.out(new LayerOutput.End<>());
         } else if (number == TlsAlert.CLOSE_NOTIFY.number) {
-            throw new ChannelFailure("ended-early", "the other side has ended in the handshake");
+            throw new ChannelFailure("ended-early", "the remote peer closed the connection during the TLS handshake");
         } else {
             String code = TlsAlert.code(number);
-            // Whose clock is ahead by more than a certificate lasts, or behind its beginning, refuses it so.
-            String advice = code.contains("certificate") ? "; are the clocks of both sides right?" : "";
-            throw new ChannelFailure(code, "the other side has given up: " + code + " (" + number + ")" + advice);
+            // A peer sends a certificate alert if its clock is outside our certificate's validity period.
+            String advice = code.contains("certificate") ? "; check that the clocks of both peers are correct" : "";
+            throw new ChannelFailure(
+                    code, "the remote peer sent a fatal TLS alert: " + code + " (" + number + ")" + advice);
         }
     }
 
     private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         if ((stage != Stage.TRANSPORT && stage != Stage.ENDED) || endedAbove) {
             throw new ChannelFailure(
-                    "out-of-order", "bytes from above before the handshake was complete, or at the end");
+                    "out-of-order", "data was written before the handshake was complete or after closing");
         }
         used(env);
         outlet.data(data, env);
@@ -271,7 +273,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void endAbove(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
         if (stage != Stage.TRANSPORT && stage != Stage.ENDED) {
-            throw new ChannelFailure("out-of-order", "an end before the handshake was complete");
+            throw new ChannelFailure("out-of-order", "the channel was closed before the handshake was complete");
         }
         if (!endedAbove) {
             endedAbove = true;
@@ -281,14 +283,17 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void endBelow() throws ChannelFailure {
         if (stage == Stage.TRANSPORT) {
-            throw new ChannelFailure("truncated", "the stream of bytes has ended, but not the channel in it");
+            throw new ChannelFailure("truncated", "the connection ended without a TLS close_notify");
         }
         if (stage != Stage.ENDED) {
-            throw new ChannelFailure("ended-early", "the other side has ended in the handshake");
+            throw new ChannelFailure("ended-early", "the remote peer closed the connection during the TLS handshake");
         }
     }
 
-    /** Arms the deadline once; it is looked at again when it has come, so that traffic costs no timers. */
+    /**
+     * Records activity. The idle deadline is set once and rechecked when it expires, so that traffic causes no timer
+     * updates.
+     */
     private void used(Env<?> env) {
         usedNs = env.nowNs();
         if (restNs == Env.NEVER) {
@@ -314,7 +319,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         return setup;
     }
 
-    /** The bytes of buffers held at present. */
+    /** Returns the total size of the buffers. */
     int bufferBytes() {
         return inlet.capacity() + outlet.capacity();
     }
@@ -333,7 +338,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         env.out(new LayerOutput.Fail<>(failure.code, failure.reason()));
     }
 
-    /** What the other side is told: nothing when it has gone or has failed itself. */
+    /** Returns the alert to send for a failure, or null if the remote peer has already closed or failed. */
     private static @Nullable TlsAlert alertFor(ChannelFailure failure) {
         if (failure instanceof TlsFailure tls) {
             return tls.alert;

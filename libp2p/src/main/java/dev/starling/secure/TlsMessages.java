@@ -3,7 +3,10 @@ package dev.starling.secure;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Puts handshake messages together from records, which may hold parts of one or several (RFC 8446 §5.1). */
+/**
+ * Reassembles handshake messages from records, which may contain fragments of one or several messages (RFC 8446 §5.1).
+ * It also defines the message types.
+ */
 final class TlsMessages {
     static final int CLIENT_HELLO = 1;
     static final int SERVER_HELLO = 2;
@@ -14,10 +17,10 @@ final class TlsMessages {
     static final int CERTIFICATE_VERIFY = 15;
     static final int FINISHED = 20;
     static final int KEY_UPDATE = 24;
-    /** Stands for the first ClientHello in the transcript after a HelloRetryRequest (RFC 8446 §4.4.1). */
+    /** The type that replaces the first ClientHello in the transcript after a HelloRetryRequest (RFC 8446 §4.4.1). */
     static final int MESSAGE_HASH = 254;
 
-    /** Type and length. */
+    /** The size of a message header, which holds the type and the length. */
     static final int HEADER_BYTES = 4;
 
     private static final byte[] NOTHING = {};
@@ -31,7 +34,7 @@ final class TlsMessages {
         this.messageBytesMax = messageBytesMax;
     }
 
-    /** Takes the content of a record. */
+    /** Appends the content of a record. */
     void add(byte[] data, int at, int length) {
         byte[] joined = new byte[have + length];
         System.arraycopy(buffer, from, joined, 0, have);
@@ -41,7 +44,7 @@ final class TlsMessages {
         have += length;
     }
 
-    /** The next whole message with its header, or null when more is needed. */
+    /** Returns the next complete message including its header, or null if more bytes are needed. */
     byte @Nullable [] next() throws TlsFailure {
         if (have < HEADER_BYTES) {
             return null;
@@ -51,7 +54,7 @@ final class TlsMessages {
             throw new TlsFailure(
                     TlsAlert.ILLEGAL_PARAMETER,
                     "handshake-too-long",
-                    "a message of " + length + " bytes, at most " + messageBytesMax);
+                    "the handshake message has " + length + " bytes; the limit is " + messageBytesMax);
         }
         int end = from + HEADER_BYTES + length;
         if (have < HEADER_BYTES + length) {
@@ -67,7 +70,10 @@ final class TlsMessages {
         return message;
     }
 
-    /** Whether part of a message has arrived: then nothing else may come, and no keys may change. */
+    /**
+     * Returns whether an incomplete message has been received. In that state, other record types and key changes are
+     * forbidden.
+     */
     boolean midMessage() {
         return have > 0;
     }

@@ -10,15 +10,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that we send (RFC 8446 §5). Handshake messages are put together until the keys change or the flight is
- * complete, so that a flight is one piece of bytes. One buffer is written again and again.
+ * The sending half of the TLS record layer (RFC 8446 §5). Handshake messages are collected until the keys change or the
+ * flight is complete, so that a flight is sent as one output. One buffer is reused for all records.
  */
 final class TlsOutlet {
     static final int HEADER_BYTES = 5;
-    /** The most plaintext that a record holds. */
+    /** The maximum plaintext size of a record. */
     static final int PLAINTEXT_BYTES_MAX = 1 << 14;
 
-    /** So many records pass the layers around this one together: a quarter of the calls, for what Noise holds in one frame. */
+    /**
+     * The number of records that are passed to an adjacent layer together. This cuts the calls to a quarter, and
+     * matches the size of one Noise frame.
+     */
     static final int RECORDS_AT_ONCE = 4;
 
     static final int CHANGE_CIPHER_SPEC = 20;
@@ -26,21 +29,21 @@ final class TlsOutlet {
     static final int HANDSHAKE = 22;
     static final int APPLICATION_DATA = 23;
 
-    /** What encryption adds behind the plaintext: its type and the tag. */
+    /** The bytes that encryption appends to the plaintext: the content type and the tag. */
     private static final int OVERHEAD_BYTES = 1 + AesGcm.TAG_BYTES;
 
     private static final int FATAL = 2;
     private static final int WARNING = 1;
     private static final int CAPACITY_BYTES_MIN = 256;
     private static final byte[] KEY_UPDATE = {TlsMessages.KEY_UPDATE, 0, 0, 1, 0};
-    /** A smaller array is not kept between two portions. */
+    /** The buffer is retained between outputs only if it is larger than this. */
     private static final int KEPT_BYTES_MIN = 4096;
 
     private static final byte[] NOTHING = {};
     private static final ByteBuffer NOTHING_LENT = ByteBuffer.wrap(NOTHING);
 
     private final long recordsPerKeyMax;
-    /** Of the present flight; only handshakes have any. */
+    /** The pending messages of the current handshake flight, or null. */
     private @Nullable ByteArrayOutputStream messages;
 
     private @Nullable TlsKeys keys;
@@ -52,7 +55,7 @@ final class TlsOutlet {
         this.recordsPerKeyMax = recordsPerKeyMax;
     }
 
-    /** Adds a handshake message to the flight. */
+    /** Adds a handshake message to the current flight. */
     void message(byte[] message) {
         if (messages == null) {
             messages = new ByteArrayOutputStream();
@@ -60,7 +63,7 @@ final class TlsOutlet {
         messages.writeBytes(message);
     }
 
-    /** The records from here on have these keys. */
+    /** Uses the given keys for all further records. */
     void sealWith(TlsKeys next) {
         messages();
         keys = next;
@@ -77,7 +80,7 @@ final class TlsOutlet {
         }
     }
 
-    /** Hands down what has been put together. */
+    /** Passes the buffered records down. */
     void flush(Env<? super LayerOutput<Secured>> env) {
         messages();
         if (length > 0) {
@@ -90,7 +93,7 @@ final class TlsOutlet {
         }
     }
 
-    /** Sends all of {@code data}, in records as large as possible. */
+    /** Sends all of {@code data}, in records of the maximum size. */
     void data(ByteBuffer data, Env<? super LayerOutput<Secured>> env) {
         int limit = data.limit();
         for (int records = 1; data.hasRemaining(); records++) {
@@ -104,20 +107,20 @@ final class TlsOutlet {
         }
     }
 
-    /** Tells the other side why this is the end. */
+    /** Sends an alert. */
     void alert(TlsAlert alert, Env<? super LayerOutput<Secured>> env) {
-        // A warning only in name: in TLS 1.3 the receiver goes by the description alone (RFC 8446 §6).
+        // The level is only a formality, because a TLS 1.3 receiver acts on the description alone (RFC 8446 §6).
         int level = alert == TlsAlert.CLOSE_NOTIFY ? WARNING : FATAL;
         messages();
         record(ALERT, ByteBuffer.wrap(new byte[] {(byte) level, (byte) alert.number}));
         flush(env);
     }
 
-    /** Announces a new key, and uses it. */
+    /** Sends a KeyUpdate and switches to the next keys. */
     void updateKey() {
         TlsKeys present = keys;
         if (present == null) {
-            throw new IllegalStateException("there is no key to be changed");
+            throw new IllegalStateException("cannot update the keys before any are set");
         }
         record(HANDSHAKE, ByteBuffer.wrap(KEY_UPDATE));
         keys = present.next();
@@ -129,7 +132,7 @@ final class TlsOutlet {
         }
     }
 
-    /** Appends a record that holds all of {@code plaintext}. */
+    /** Appends one record that contains all of {@code plaintext}. */
     void record(int type, ByteBuffer plaintext) {
         int bytes = plaintext.remaining();
         makeRoom(HEADER_BYTES + bytes + OVERHEAD_BYTES);
@@ -155,7 +158,7 @@ final class TlsOutlet {
         out[at + 4] = (byte) bytes;
     }
 
-    /** Grows as the records do, so that a connection with small ones holds little. */
+    /** Grows the buffer on demand, so that a connection with small records needs little memory. */
     private void makeRoom(int bytes) {
         int needed = length + bytes;
         if (out.length < needed) {
@@ -166,7 +169,7 @@ final class TlsOutlet {
         }
     }
 
-    /** Gives back what can be had again; nothing is waiting to be handed down. */
+    /** Releases the buffer and the cipher, which are recreated on demand. No records may be pending. */
     void rest() {
         letGo();
         if (keys != null) {
@@ -179,7 +182,7 @@ final class TlsOutlet {
         lent = NOTHING_LENT;
     }
 
-    /** The bytes held in memory. */
+    /** Returns the size of the buffer. */
     int capacity() {
         return out.length;
     }

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the presentation language of TLS (RFC 8446 §3). What is cut short or overlong is a {@code bad-message}. */
+/**
+ * Decodes structures in the TLS presentation language (RFC 8446 §3). Truncated or overlong data fails with
+ * {@code bad-message}.
+ */
 final class TlsReader {
     private static final int EXTENSIONS_MAX = 64;
 
@@ -18,7 +21,7 @@ final class TlsReader {
         this.end = end;
     }
 
-    /** The body of a handshake message: behind type and length. */
+    /** Returns a reader for the body of a handshake message, which follows the type and the length. */
     static TlsReader body(byte[] message) {
         return new TlsReader(message, TlsMessages.HEADER_BYTES, message.length);
     }
@@ -31,14 +34,14 @@ final class TlsReader {
         return at < end;
     }
 
-    /** Refuses bytes behind the last field. */
+    /** Checks that no bytes remain after the last field. */
     void finish() throws TlsFailure {
         if (at != end) {
-            throw TlsFailure.malformed((end - at) + " bytes behind the last field");
+            throw TlsFailure.malformed((end - at) + " unexpected bytes follow the last field");
         }
     }
 
-    /** An unsigned number of up to three bytes. */
+    /** Reads an unsigned number of up to three bytes. */
     int number(int bytes) throws TlsFailure {
         require(bytes);
         int value = 0;
@@ -56,28 +59,28 @@ final class TlsReader {
 
     private void require(int count) throws TlsFailure {
         if (count > end - at) {
-            throw TlsFailure.malformed("a field of " + count + " bytes, " + (end - at) + " are left");
+            throw TlsFailure.malformed("a field needs " + count + " bytes, but only " + (end - at) + " are left");
         }
     }
 
-    /** A vector whose length is written in so many bytes, as a reader of its content. */
+    /** Reads a vector with a length prefix of {@code lengthBytes}, and returns a reader for its content. */
     TlsReader vector(int lengthBytes, int min) throws TlsFailure {
         int length = number(lengthBytes);
         if (length < min) {
-            throw TlsFailure.malformed("a vector of " + length + " bytes, at least " + min);
+            throw TlsFailure.malformed("a vector has " + length + " bytes; the minimum is " + min);
         }
         require(length);
         at += length;
         return new TlsReader(in, at - length, at);
     }
 
-    /** A vector whose length is written in so many bytes, as its content. */
+    /** Reads a vector with a length prefix of {@code lengthBytes}, and returns its content. */
     byte[] opaque(int lengthBytes, int min) throws TlsFailure {
         TlsReader content = vector(lengthBytes, min);
         return content.bytes(content.end - content.at);
     }
 
-    /** Whether a vector of 16-bit numbers, its length in so many bytes, holds this one. */
+    /** Reads a vector of 16-bit numbers, and returns whether it contains {@code wanted}. */
     boolean listHas(int lengthBytes, int wanted) throws TlsFailure {
         TlsReader list = vector(lengthBytes, 2);
         boolean found = false;
@@ -87,7 +90,7 @@ final class TlsReader {
         return found;
     }
 
-    /** A list of 16-bit numbers. */
+    /** Reads a vector of 16-bit numbers. */
     int[] numbers(int lengthBytes) throws TlsFailure {
         TlsReader list = vector(lengthBytes, 2);
         int[] numbers = new int[(list.end - list.at) / 2];
@@ -98,14 +101,14 @@ final class TlsReader {
         return numbers;
     }
 
-    /** A list of extensions by their numbers; one that comes twice is refused (RFC 8446 §4.2). */
+    /** Reads a list of extensions, keyed by type. Duplicates are rejected (RFC 8446 §4.2). */
     SortedMap<Integer, byte[]> extensions() throws TlsFailure {
         TlsReader list = vector(2, 0);
         SortedMap<Integer, byte[]> found = new TreeMap<>();
         while (list.hasMore()) {
             int type = list.number(2);
             if (found.put(type, list.opaque(2, 0)) != null || found.size() > EXTENSIONS_MAX) {
-                throw TlsFailure.illegal("extension " + type + " comes twice, or is one of too many");
+                throw TlsFailure.illegal("extension " + type + " is a duplicate or exceeds the limit on extensions");
             }
         }
         return found;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.starling.identity.Hashes;
 import java.util.Arrays;
 
-/** The key schedule of TLS 1.3 with SHA-256 and without pre-shared keys (RFC 8446 §7.1). */
+/** The TLS 1.3 key schedule with SHA-256 and without pre-shared keys (RFC 8446 §7.1). */
 final class TlsSecrets {
     static final int HASH_BYTES = 32;
     static final byte[] NO_CONTEXT = {};
@@ -20,9 +20,9 @@ final class TlsSecrets {
     private final byte[] master;
 
     /**
-     * From the shared secret of the key exchange.
+     * Derives the secrets from the shared secret of the key exchange.
      *
-     * @param helloHash the transcript up to ServerHello
+     * @param helloHash the transcript hash up to and including ServerHello
      */
     TlsSecrets(byte[] shared, byte[] helloHash) {
         byte[] handshake = Hashes.hmacSha256(BEFORE_HANDSHAKE, shared);
@@ -31,28 +31,28 @@ final class TlsSecrets {
         master = Hashes.hmacSha256(expandLabel(handshake, "derived", EMPTY_HASH, HASH_BYTES), ZEROS);
     }
 
-    /** The secret of what the client sends after the handshake; the transcript reaches up to the server's Finished. */
+    /** Returns the client's application traffic secret, given the transcript hash up to the server's Finished. */
     byte[] clientTraffic(byte[] finishedHash) {
         return expandLabel(master, "c ap traffic", finishedHash, HASH_BYTES);
     }
 
-    /** The secret of what the server sends after the handshake. */
+    /** Returns the server's application traffic secret. */
     byte[] serverTraffic(byte[] finishedHash) {
         return expandLabel(master, "s ap traffic", finishedHash, HASH_BYTES);
     }
 
-    /** The content of Finished (RFC 8446 §4.4.4) by the owner of a handshake secret. */
+    /** Returns the verify_data of a Finished message (RFC 8446 §4.4.4), given its sender's handshake secret. */
     static byte[] verifyData(byte[] handshakeSecret, byte[] transcriptHash) {
         return Hashes.hmacSha256(expandLabel(handshakeSecret, "finished", NO_CONTEXT, HASH_BYTES), transcriptHash);
     }
 
-    /** HKDF-Expand-Label, up to 32 bytes: one block of HKDF-Expand. */
+    /** Computes HKDF-Expand-Label for up to 32 bytes, which is one block of HKDF-Expand. */
     static byte[] expandLabel(byte[] secret, String label, byte[] context, int length) {
         byte[] info = new TlsWriter()
                 .number(2, length)
                 .opaque(1, ("tls13 " + label).getBytes(US_ASCII))
                 .opaque(1, context)
-                .number(1, 1) // HKDF-Expand counts its blocks from 1
+                .number(1, 1) // The HKDF-Expand block counter starts at 1.
                 .toArray();
         return Arrays.copyOf(Hashes.hmacSha256(secret, info), length);
     }

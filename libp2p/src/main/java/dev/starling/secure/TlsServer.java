@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import java.util.List;
 import java.util.Optional;
 
-/** The server's half of a handshake (RFC 8446 §2, appendix A.2). */
+/** The server side of the TLS handshake (RFC 8446 §2, appendix A.2). */
 final class TlsServer implements TlsHandshake.Side {
     private enum Stage {
         CLIENT_HELLO,
@@ -18,7 +18,7 @@ final class TlsServer implements TlsHandshake.Side {
 
     private final TlsHandshake common;
     private Stage stage = Stage.CLIENT_HELLO;
-    /** What a HelloRetryRequest has asked for. */
+    /** The group that our HelloRetryRequest has requested. */
     private int wantedGroup = NO_GROUP;
 
     private Optional<String> protocol = Optional.empty();
@@ -44,7 +44,7 @@ final class TlsServer implements TlsHandshake.Side {
                 stage = Stage.FINISHED;
             }
             case FINISHED -> finished(message);
-            case DONE -> throw TlsFailure.unexpected("a handshake message behind Finished");
+            case DONE -> throw TlsFailure.unexpected("received a handshake message after Finished");
         }
     }
 
@@ -64,7 +64,10 @@ final class TlsServer implements TlsHandshake.Side {
         retry(hello);
     }
 
-    /** The first protocol of the client's list that we have, too. Without a list the muxer is negotiated later. */
+    /**
+     * Selects the first ALPN protocol in the client's list that we support. Without a list, the multiplexer is
+     * negotiated later.
+     */
     private Optional<String> chosen(TlsHello.Client hello) throws TlsFailure {
         byte[] alpn = hello.extensions().get(TlsHello.ALPN);
         if (alpn == null) {
@@ -78,7 +81,7 @@ final class TlsServer implements TlsHandshake.Side {
                 .orElseThrow(() -> new TlsFailure(
                         TlsAlert.NO_APPLICATION_PROTOCOL,
                         "no-common-protocol",
-                        "we have none of the " + offered.size() + " protocols that the client offers")));
+                        "none of the " + offered.size() + " ALPN protocols that the client offers is supported")));
     }
 
     private void retry(TlsHello.Client hello) throws TlsFailure {
@@ -90,7 +93,8 @@ final class TlsServer implements TlsHandshake.Side {
                 return;
             }
         }
-        throw new TlsFailure(TlsAlert.HANDSHAKE_FAILURE, "no-common-group", "the client has no key of X25519 or P-256");
+        throw new TlsFailure(
+                TlsAlert.HANDSHAKE_FAILURE, "no-common-group", "the client offers no usable X25519 or P-256 key share");
     }
 
     private void answer(TlsHello.Client hello, int group, byte[] theirs, Env<?> env) throws TlsFailure {

@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one TLS handshake starts from.
+ * The parameters of one TLS handshake.
  *
- * @param certificates ours, which name our host key; made once and shared by all connections
- * @param verifier of those of other hosts; shared likewise
- * @param initiator whether we are the client; the dialer is
- * @param expected the peer that the other side must be; empty accepts any
- * @param muxers the multiplexers that we offer in the handshake, preferred first; empty to negotiate them afterwards
- * @param limits sizes and numbers
+ * @param certificates our certificates, which contain our identity key; they are created once and shared by all
+ *     connections
+ * @param verifier verifies remote certificates; it is also shared
+ * @param initiator whether we are the TLS client, which the dialer is
+ * @param expected the required remote peer id, or empty to accept any peer
+ * @param muxers the multiplexers that we offer in the handshake, in order of preference; empty to negotiate one
+ *     afterwards
+ * @param limits the size and record limits
  */
 public record TlsSetup(
         HostCertificates certificates,

@@ -3,11 +3,11 @@ package dev.starling.secure;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
 
-/** Writes the presentation language of TLS (RFC 8446 §3). */
+/** Encodes structures in the TLS presentation language (RFC 8446 §3). */
 final class TlsWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** A handshake message with its type and length. */
+    /** Encodes a handshake message with its type and length. */
     static byte[] message(int type, Consumer<TlsWriter> body) {
         return new TlsWriter().number(1, type).vector(3, body).toArray();
     }

@@ -7,18 +7,19 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames after the handshake (libp2p specs, noise, "Wire Format"): u16 length, ciphertext, tag. One buffer a direction
- * is written again and again, so that a frame costs no garbage but the nonce and the output record.
+ * Encrypts and decrypts the Noise transport frames that follow the handshake (libp2p specs, noise, "Wire Format"): a
+ * 16-bit length, the ciphertext and the tag. Each direction reuses one buffer, so a frame allocates only the nonce and
+ * the output record.
  */
-@SuppressWarnings("ByteBufferBackingArray") // Those of Scratch begin where their arrays do.
+@SuppressWarnings("ByteBufferBackingArray") // The scratch buffers have an array offset of 0.
 final class Transport {
-    /** The most plaintext that a frame holds, so that its length fits in 16 bits. */
+    /** The maximum plaintext size of a frame whose length fits in 16 bits. */
     static final int PLAINTEXT_BYTES_MAX = 0xffff - CipherState.TAG_BYTES;
 
     private static final int HEADER_BYTES = 2;
-    /** Frames up to this long get a buffer of their own: an idle connection holds none. */
+    /** Frames up to this size get a temporary buffer, so that an idle connection holds no buffer. */
     private static final int SMALL_BYTES = 4096;
-    /** After so many small frames in turn, the large buffer is let go. */
+    /** The number of consecutive small frames after which the large buffer is released. */
     private static final int SMALL_IN_TURN = 8;
 
     private final CipherState sending;
@@ -31,7 +32,7 @@ final class Transport {
         this.receiving = receiving;
     }
 
-    /** Sends all of {@code data}, in frames as large as possible. */
+    /** Sends all of {@code data}, in frames of the maximum size. */
     void send(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         while (data.hasRemaining()) {
             int length = Math.min(PLAINTEXT_BYTES_MAX, data.remaining());
@@ -43,7 +44,7 @@ final class Transport {
                 from = data.arrayOffset() + data.position();
                 data.position(data.position() + length);
             } else {
-                // Not readable as an array: encrypted in place.
+                // The data has no accessible array, so it is copied and encrypted in place.
                 data.get(plain, from, length);
             }
             int sealed = sending.encryptWithAd(CipherState.NO_AD, plain, from, length, frame.array(), HEADER_BYTES);
@@ -55,7 +56,7 @@ final class Transport {
         }
     }
 
-    /** Hands the plaintext of a frame up. */
+    /** Decrypts a frame and passes its plaintext up. */
     void receive(FrameReader frame, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
         ByteBuffer plain = in.withRoom(frame.length());
         int length = receiving.decryptWithAd(
@@ -66,12 +67,12 @@ final class Transport {
         }
     }
 
-    /** The buffer of one direction. */
+    /** The reusable buffer of one direction. */
     private static final class Scratch {
         private @Nullable ByteBuffer large;
         private int smallInTurn;
 
-        /** Grows as the frames do. */
+        /** Returns a buffer with a capacity of at least {@code bytes}. */
         ByteBuffer withRoom(int bytes) {
             ByteBuffer present = large;
             if (bytes <= SMALL_BYTES) {

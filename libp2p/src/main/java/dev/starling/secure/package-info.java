@@ -1,8 +1,8 @@
 /**
- * Secure channels: libp2p's Noise (docs/protocol/noise.md) and TLS 1.3 (docs/protocol/tls.md), handshake and transport.
- * Both take all of their randomness from the environment, so that the same seed sends the same bytes.
+ * The secure channels of libp2p: Noise (docs/protocol/noise.md) and TLS 1.3 (docs/protocol/tls.md), each with handshake
+ * and record layer. Both take all their randomness from the environment, so the same seed produces the same bytes.
  *
- * <p>Noise:
+ * <p>The Noise states:
  *
  * <pre>
  *              initiator                                        responder
@@ -20,12 +20,12 @@
  *       |                                       Ready, TRANSPORT
  *       |  &lt;---- u16 length, ciphertext, tag ----&gt;       |
  *       v                                                v
- *      End, once the other side has ended between two frames
+ *      End, once the remote peer has closed between two frames
  *
- *   any stage: a Fail leads to FAILED, where everything is ignored
+ *   in any state, a Fail leads to FAILED, which ignores all input
  * </pre>
  *
- * <p>TLS, where messages in brackets are encrypted:
+ * <p>The TLS states, with encrypted messages in brackets:
  *
  * <pre>
  *               client                                            server
@@ -41,11 +41,11 @@
  *   Ready, TRANSPORT                                              v
  *       |  &lt;---------------- [records] -----------------&gt;   Ready, TRANSPORT
  *       v                                                         v
- *      End, once the other side has sent close_notify
+ *      End, once the remote peer has sent close_notify
  *
- *   TlsClient, TlsServer   the messages of one role
- *   TlsHandshake           what both do: transcript, certificates, Finished
- *   TlsInlet, TlsOutlet    records that come, records that we send
+ *   TlsClient, TlsServer               the messages of each role
+ *   TlsHandshake                       the shared steps: transcript, certificates, Finished
+ *   TlsRecordReader, TlsRecordWriter   the record layer
  * </pre>
  */
 @NullMarked

@@ -5,9 +5,12 @@ import java.util.Comparator;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What in the swarm waits for a moment: each at most once, so that nothing piles up. Ties go in the order of creation. */
+/**
+ * The timers of the swarm. Each timer is scheduled at most once, so the queue cannot grow without bound. Timers with
+ * equal deadlines fire in creation order.
+ */
 final class Alarms {
-    /** Something that waits. */
+    /** An object with a deadline. */
     abstract static class Alarm {
         private final long order;
         private long atNs = Env.NEVER;
@@ -16,7 +19,7 @@ final class Alarms {
             order = alarms.created++;
         }
 
-        /** The moment has come; the alarm is not set any more. */
+        /** Handles the deadline. The timer is no longer scheduled at this point. */
         abstract void due(Env<? super SwarmOutput> env);
 
         long atNs() {
@@ -28,7 +31,7 @@ final class Alarms {
             new TreeSet<>(Comparator.comparingLong((Alarm a) -> a.atNs).thenComparingLong(a -> a.order));
     private long created;
 
-    /** Sets the moment in place of the one before; {@link Env#NEVER} for none. */
+    /** Replaces a timer's deadline. {@link Env#NEVER} cancels the timer. */
     void at(Alarm alarm, long deadlineNs) {
         if (alarm.atNs == deadlineNs) {
             return;
@@ -42,7 +45,7 @@ final class Alarms {
         }
     }
 
-    /** Takes out the first that is due; null when none is. */
+    /** Removes and returns the first timer that is due, or null. */
     @Nullable
     Alarm poll(long nowNs) {
         if (nextNs() > nowNs) {

@@ -9,14 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Whom we have nothing to do with: peers by id, and addresses by prefix; each for a while. Where the table is full, the ban
- * that would end first makes room.
- */
+/** The temporary bans of peer ids and IP prefixes. If a table is full, the ban that expires first is evicted. */
 final class Bans {
     private final int capacity;
     private final Map<PeerId, Long> peers = new LinkedHashMap<>();
-    /** By length: a look-up asks once for each length in use. */
+    /** The banned prefixes by length. A lookup probes once for each length in use. */
     private final TreeMap<Integer, Map<Prefix, Long>> prefixes = new TreeMap<>();
 
     private int prefixCount;
@@ -25,7 +22,11 @@ final class Bans {
         this.capacity = capacity;
     }
 
-    /** @param durationNs 0 lifts the ban */
+    /**
+     * Bans a peer.
+     *
+     * @param durationNs the duration of the ban; 0 lifts it
+     */
     void peer(PeerId peer, long durationNs, long nowNs) {
         peers.remove(peer);
         if (durationNs > 0) {
@@ -37,7 +38,11 @@ final class Bans {
         }
     }
 
-    /** @param durationNs 0 lifts the ban */
+    /**
+     * Bans an IP prefix.
+     *
+     * @param durationNs the duration of the ban; 0 lifts it
+     */
     void prefix(Prefix prefix, long durationNs, long nowNs) {
         remove(prefix);
         if (durationNs > 0) {
@@ -78,7 +83,7 @@ final class Bans {
         }
     }
 
-    /** The families have lengths of their own. */
+    /** Returns the table key of a prefix length. IPv4 and IPv6 use separate ranges. */
     private static int length(Prefix prefix) {
         return prefix.address().v4() ? prefix.bits() : 1000 + prefix.bits();
     }

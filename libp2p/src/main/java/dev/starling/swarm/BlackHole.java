@@ -1,9 +1,9 @@
 package dev.starling.swarm;
 
 /**
- * Whether public IPv6 leads anywhere. Many machines have an address and no way out: then every dial would begin with an
- * attempt that hangs. After a number of attempts in a row without a sign of life, only one in as many is made, to see
- * whether that has changed.
+ * Detects whether public IPv6 is a black hole. Many machines have an IPv6 address but no connectivity, so every dial
+ * would begin with an attempt that hangs. After n consecutive attempts without a response, only every n-th attempt is
+ * made, as a probe.
  */
 final class BlackHole {
     private final int attempts;
@@ -14,7 +14,7 @@ final class BlackHole {
         this.attempts = attempts;
     }
 
-    /** Whether the next address is better left out. */
+    /** Returns whether the next public IPv6 attempt should be skipped. */
     boolean skip() {
         if (lifeless < attempts) {
             return false;
@@ -23,7 +23,7 @@ final class BlackHole {
         return skipped % attempts != 0;
     }
 
-    /** Something came back: a connection, or a refusal, which takes the same way. */
+    /** Records a response. A refused connection also counts, because it proves connectivity. */
     void alive() {
         lifeless = 0;
         skipped = 0;

@@ -5,31 +5,31 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What comes into a connection. Buffers are lent: their bytes have been taken or copied when {@code handle} returns. Nothing
- * may be handed in from inside {@code Env.out}. What names a stream that is gone is ignored.
+ * An input of a connection. Buffers are borrowed: their bytes have been consumed or copied when {@code handle} returns.
+ * No input may be passed from inside {@code Env.out}. Inputs for a stream that no longer exists are ignored.
  */
 public sealed interface ConnectionInput {
-    /** The byte stream is there: begin. Comes once, before everything else. */
+    /** The byte stream is connected. This input comes once, before all others. */
     record Begin() implements ConnectionInput {}
 
-    /** Bytes from the other side, in order, cut anywhere. */
+    /** Bytes from the remote peer, in order and split at arbitrary positions. */
     record FromBelow(ByteBuffer data) implements ConnectionInput {}
 
-    /** The other side sends nothing more. */
+    /** The remote peer sends nothing more. */
     record EndBelow() implements ConnectionInput {}
 
     /**
-     * The byte stream takes so many bytes more than was said before. Streams keep to it; handshakes, and what encryption
-     * adds (18 bytes in 65,537), come on top.
+     * Grants credit for sending additional bytes on the byte stream. Stream data stays within the credit; handshakes
+     * and the encryption overhead (18 bytes in 65,537) are not counted.
      */
     record Room(int bytes) implements ConnectionInput {}
 
     /**
-     * Wants a stream for the first of these protocols that the other side speaks; answered by {@link
-     * ConnectionOutput.Opened} or {@link ConnectionOutput.Refused}. With a single protocol the stream is open without
-     * waiting for the other side's word: should it refuse, the stream is reset.
+     * Opens a stream for the first of the protocols that the remote peer supports. The result is
+     * {@link ConnectionOutput.Opened} or {@link ConnectionOutput.Refused}. With a single protocol, the stream opens
+     * without waiting for the remote peer, and is reset if that peer rejects the protocol.
      *
-     * @param token names the answer; any value
+     * @param token an arbitrary value that identifies the result
      */
     record Open(long token, List<String> protocols) implements ConnectionInput {
         public Open {
@@ -38,43 +38,43 @@ public sealed interface ConnectionInput {
     }
 
     /**
-     * Bytes for the other side of a stream, at most as many as {@link ConnectionOutput.Writable} has allowed.
+     * Writes bytes to a stream, within the credit from {@link ConnectionOutput.Writable}.
      *
      * @param headroomBytes see {@link MuxInput.Write}
      */
     record Write(long stream, ByteBuffer data, int headroomBytes) implements ConnectionInput {
-        /** Bytes that are copied. */
+        /** Creates a write without headroom, whose bytes are copied. */
         public Write(long stream, ByteBuffer data) {
             this(stream, data, 0);
         }
     }
 
-    /** Nothing more will be written to this stream. */
+    /** Half-closes a stream, so that nothing more is written to it. */
     record Finish(long stream) implements ConnectionInput {}
 
-    /** The stream is dead in both directions, at once. */
+    /** Resets a stream, which ends both directions immediately. */
     record Reset(long stream) implements ConnectionInput {}
 
-    /** Nobody will read this stream any more. */
+    /** Stops reading a stream. */
     record StopReading(long stream) implements ConnectionInput {}
 
-    /** The application has read so many bytes of a stream. */
+    /** Reports that the application has read this many bytes of a stream. */
     record Consumed(long stream, int bytes) implements ConnectionInput {}
 
     /**
-     * Measures a round trip of the connection; answered by {@link ConnectionOutput.Pong} or {@link
-     * ConnectionOutput.Refused}, unless the connection ends first.
+     * Measures the connection's RTT. The result is {@link ConnectionOutput.Pong} or {@link ConnectionOutput.Refused},
+     * unless the connection ends first.
      *
-     * @param token names the answer; any value
+     * @param token an arbitrary value that identifies the result
      */
     record Ping(long token) implements ConnectionInput {}
 
-    /** No new streams from now on; the connection closes after the last one. */
+    /** Closes the connection gracefully. No new streams are allowed, and the connection ends after the last one. */
     record Close() implements ConnectionInput {}
 
-    /** The connection is over at once. */
+    /** Closes the connection immediately. */
     record Abort() implements ConnectionInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements ConnectionInput {}
 }

@@ -18,19 +18,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection: upgrade, multiplexer, and a protocol agreed on for each stream. Order of calls: {@link
- * ConnectionInput.Begin}, then bytes and room from below; streams from {@link ConnectionOutput.Ready} on. Asking for a
- * stream earlier is refused. See the package for the picture.
+ * The protocol stack of one connection: the upgrade, the multiplexer, and protocol negotiation for each stream. The
+ * package documentation has a diagram.
+ *
+ * <p>The first input is {@link ConnectionInput.Begin}, followed by bytes and send credit from below. Streams can be
+ * opened after {@link ConnectionOutput.Ready}; earlier requests are refused.
  */
 public final class ConnectionMachine implements ConnectionStack {
-    /** A channel's end without its own last word. */
+    /** The failure code of a secure channel that ended without its close notification. */
     private static final String TRUNCATED = "truncated";
 
     private final LowerHalf upgrade;
     private final NegotiatedStreams streams;
     private final ConnectionSetup setup;
     private final Supplier<? extends Multiplexer> muxers;
-    /** What the muxer is to be given after what it is busy with; none while there is nothing. */
+    /** The inputs that wait until the multiplexer has finished its current one, or null while the queue is empty. */
     private @Nullable Deque<MuxInput> waiting;
 
     private @Nullable Multiplexer mux;
@@ -38,27 +40,27 @@ public final class ConnectionMachine implements ConnectionStack {
     private boolean inMux;
     private boolean closed;
 
-    /** Of one connection; used once. */
+    /** Creates the machine for one connection. */
     public ConnectionMachine(ConnectionSetup setup) {
         this(setup, YamuxMachine.Growth.UNLIMITED);
     }
 
     /**
-     * The same with windows that grow only while there is memory for it.
+     * Creates a machine whose receive windows grow only within a memory budget.
      *
-     * @param windows lent by whoever drives the machine
+     * @param windows the driver's budget
      */
     public ConnectionMachine(ConnectionSetup setup, YamuxMachine.Growth windows) {
         this(setup, above -> new Upgrade(setup, above), () -> new YamuxMachine(setup.dialer(), setup.yamux(), windows));
     }
 
     /**
-     * One over a transport that has done the handshake and has streams of its own, as QUIC does: only their protocols are left
-     * to be agreed on.
+     * Creates a machine for a transport that has its own handshake and streams, such as QUIC. Only the protocols of the
+     * streams remain to be negotiated.
      *
-     * @param channel what the handshake has established
-     * @param muxer what the transport's streams are called, in place of a multiplexer's protocol id
-     * @param streams the transport's; bytes from below are handed to it as they are
+     * @param channel the result of the transport's handshake
+     * @param muxer the name of the transport's streams, which is reported instead of a multiplexer's protocol id
+     * @param streams the transport's multiplexer, which receives the bytes from below unchanged
      */
     public ConnectionMachine(ConnectionSetup setup, Secured channel, String muxer, Multiplexer streams) {
         this(setup, above -> new SecuredBelow(channel, muxer, above), () -> streams);
@@ -95,7 +97,7 @@ public final class ConnectionMachine implements ConnectionStack {
         public void fail(String code, String reason, Env<? super ConnectionOutput> env) {
             Multiplexer machine = mux;
             if (machine != null && machine.goneAway() && code.equals(TRUNCATED)) {
-                // js-libp2p says goodbye in yamux and not in TLS: nothing was cut off.
+                // js-libp2p sends a yamux GoAway but no TLS close_notify, so no data was truncated.
                 give(new MuxInput.EndBelow(), env);
             } else {
                 close(code, reason, env);
@@ -103,7 +105,7 @@ public final class ConnectionMachine implements ConnectionStack {
         }
     }
 
-    /** How many streams are being used or agreed on. */
+    /** Returns the number of streams that are in use or being negotiated. */
     public int streams() {
         return streams.count();
     }
@@ -178,12 +180,12 @@ public final class ConnectionMachine implements ConnectionStack {
         }
     }
 
-    /** Who waits for an answer still gets one. */
+    /** Handles input after the connection has closed. Requests still get a refusal. */
     private static void afterEnd(ConnectionInput input, Env<? super ConnectionOutput> env) {
         if (input instanceof ConnectionInput.Open open) {
-            env.out(new ConnectionOutput.Refused(open.token(), "closed", "the connection is over"));
+            env.out(new ConnectionOutput.Refused(open.token(), "closed", "the connection is closed"));
         } else if (input instanceof ConnectionInput.Ping ping) {
-            env.out(new ConnectionOutput.Refused(ping.token(), "closed", "the connection is over"));
+            env.out(new ConnectionOutput.Refused(ping.token(), "closed", "the connection is closed"));
         }
     }
 
@@ -208,7 +210,10 @@ public final class ConnectionMachine implements ConnectionStack {
             env.out(new ConnectionOutput.Refused(open.token(), "not-ready", "the connection is not secure yet"));
         } else if (!streams.wanted(open.token(), open.protocols())) {
             env.out(new ConnectionOutput.Refused(
-                    open.token(), "bad-open", "no protocol, or a token that is in use: " + open.token()));
+                    open.token(),
+                    "bad-open",
+                    "cannot open a stream: the protocol list is empty or this token is already in use: "
+                            + open.token()));
         } else {
             give(new MuxInput.Open(open.token()), env);
         }
@@ -230,14 +235,16 @@ public final class ConnectionMachine implements ConnectionStack {
         }
     }
 
-    /** Hands the input to the muxer, then what the streams' negotiations had to say meanwhile. */
+    /**
+     * Passes an input to the multiplexer, followed by any inputs that the stream negotiations have queued meanwhile.
+     */
     private void give(MuxInput input, Env<? super ConnectionOutput> env) {
         Multiplexer machine = mux;
         if (machine == null || closed) {
             return;
         }
         if (inMux) {
-            throw new IllegalStateException("the muxer is entered twice, by " + input);
+            throw new IllegalStateException("reentrant call of the multiplexer with " + input);
         }
         handle(machine, input, env);
         while (waiting != null && !closed) {
@@ -270,7 +277,7 @@ public final class ConnectionMachine implements ConnectionStack {
 
     private void muxed(MuxOutput output, Env<? super ConnectionOutput> env) {
         if (closed) {
-            // The channel has failed while the muxer was in the middle of something.
+            // The secure channel failed while the multiplexer was handling an input.
             return;
         }
         switch (output) {
@@ -301,8 +308,8 @@ public final class ConnectionMachine implements ConnectionStack {
     private void refused(MuxOutput.Refused refused, Env<? super ConnectionOutput> env) {
         String code = refused.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         if (refused.reason() == MuxOutput.Refusal.TOO_MANY_PINGS) {
-            // A ping may have the token of a stream that is being opened.
-            env.out(new ConnectionOutput.Refused(refused.token(), code, "the muxer sends no ping: " + code));
+            // A ping may have the same token as a stream that is being opened, so that stream's state is left alone.
+            env.out(new ConnectionOutput.Refused(refused.token(), code, "the multiplexer refused the ping: " + code));
         } else {
             streams.refused(refused.token());
             env.out(new ConnectionOutput.Refused(refused.token(), code, why(refused.reason())));
@@ -314,11 +321,11 @@ public final class ConnectionMachine implements ConnectionStack {
         return switch (reason) {
             case TOO_MANY_WAITING ->
                 limits.outboundMax() + " streams are open on this connection and " + limits.waitingMax()
-                        + " wait to be, as many as may (YamuxConfig.Streams); try again when some have ended";
-            case TOO_MANY_PINGS -> "too many pings are under way";
-            case NUMBERS_EXHAUSTED -> "all stream numbers of this connection have been used; connect anew";
-            case GONE_AWAY -> "one of the sides has gone away: no new streams";
-            case CLOSED -> "the connection is over";
+                        + " are waiting to be opened, which is the limit (YamuxConfig.Streams); try again when some have ended";
+            case TOO_MANY_PINGS -> "too many pings are in flight";
+            case NUMBERS_EXHAUSTED -> "all stream ids of this connection have been used; open a new connection";
+            case GONE_AWAY -> "the connection is shutting down and accepts no new streams";
+            case CLOSED -> "the connection is closed";
         };
     }
 

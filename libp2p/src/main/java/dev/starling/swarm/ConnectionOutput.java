@@ -4,71 +4,75 @@ import dev.starling.secure.Secured;
 import java.nio.ByteBuffer;
 
 /**
- * What a connection puts out; taken at once, inside {@code Env.out}, since buffers are lent. A stream's life: {@link
- * Opened} or {@link Accepted}, then {@link Writable}, {@link Data} and {@link Finished} in any order, perhaps {@link
- * WasReset}, last {@link Gone}. After {@link Closed} nothing comes but {@link Refused}.
+ * An output of a connection. The driver must handle it synchronously inside {@code Env.out}, because buffers are
+ * borrowed.
+ *
+ * <p>The outputs for a stream begin with {@link Opened} or {@link Accepted}. Then come {@link Writable}, {@link Data}
+ * and {@link Finished} in any order, possibly {@link WasReset}, and finally {@link Gone}. After {@link Closed}, the
+ * only output is {@link Refused}.
  */
 public sealed interface ConnectionOutput {
-    /** Bytes for the other side. */
+    /** Bytes for the remote peer. */
     record Down(ByteBuffer data) implements ConnectionOutput {}
 
     /**
-     * The other side has proven who it is and streams can be opened. Comes at most once.
+     * The remote peer is authenticated, and streams can be opened. This output comes at most once.
      *
      * @param muxer the protocol id of the multiplexer
      */
     record Ready(Secured channel, String muxer) implements ConnectionOutput {}
 
-    /** The stream asked for with {@code token}, for this protocol. */
+    /** The stream requested with {@code token} is open, with the given protocol. */
     record Opened(long token, long stream, String protocol) implements ConnectionOutput {}
 
     /**
-     * The stream or the ping asked for with {@code token} will not be.
+     * The stream or ping requested with {@code token} was refused.
      *
-     * @param code for counters, e.g. {@code refused} where the other side speaks none of the protocols
-     * @param reason for people
+     * @param code the cause for counters, such as {@code refused} if the remote peer supports none of the protocols
+     * @param reason the cause in human-readable form
      */
     record Refused(long token, String code, String reason) implements ConnectionOutput {}
 
-    /** The other side has opened a stream for a protocol that is spoken here. */
+    /** The remote peer has opened a stream for a supported protocol. */
     record Accepted(long stream, String protocol) implements ConnectionOutput {}
 
-    /** Bytes from the other side of a stream, to be answered with {@link ConnectionInput.Consumed} when read. */
+    /** Bytes received on a stream. The driver sends {@link ConnectionInput.Consumed} once they have been read. */
     record Data(long stream, ByteBuffer data) implements ConnectionOutput {}
 
-    /** The other side writes nothing more to this stream. */
+    /** The remote peer has half-closed the stream (FIN). */
     record Finished(long stream) implements ConnectionOutput {}
 
     /**
-     * The stream is dead: reset by the other side, or the lazily proposed protocol was refused.
+     * The stream was reset, or the remote peer rejected its lazily proposed protocol.
      *
-     * @param code {@code reset}, {@code refused} …; {@link #WITH_CODE} and a number where the other side gave one
+     * @param code the cause, such as {@code reset} or {@code refused}; {@link #WITH_CODE} followed by a number if the
+     *     remote peer sent an error code
      */
     record WasReset(long stream, String code) implements ConnectionOutput {
-        /** Before the number that the other side gave as its reason. */
+        /** The prefix of a code that contains the remote peer's error number. */
         public static final String WITH_CODE = "reset-";
 
-        /** We have given the stream up, as the other side takes nothing of what was written. */
+        /** The code of a stream that we have reset because the remote peer stopped reading it. */
         public static final String NOT_TAKEN = "not-taken";
     }
 
-    /** {@link ConnectionInput.Write} takes so many bytes more than was said before. */
+    /** Grants credit for this many additional bytes of {@link ConnectionInput.Write}. */
     record Writable(long stream, int bytes) implements ConnectionOutput {}
 
-    /** The stream has no state here any more. */
+    /** The stream's state has been released. */
     record Gone(long stream) implements ConnectionOutput {}
 
-    /** The other side has answered a ping. */
+    /** The remote peer has responded to a ping. */
     record Pong(long token, long rttNs) implements ConnectionOutput {}
 
-    /** The other side wants no new streams. */
+    /** The remote peer accepts no new streams. */
     record GoneAway() implements ConnectionOutput {}
 
     /**
-     * The connection is over. The byte stream can be closed once what was handed down has left.
+     * The connection has ended. The byte stream can be closed once the bytes already passed down have been sent.
      *
-     * @param code for counters, lower case with dashes
-     * @param reason for people
+     * @param code the cause for counters, in lower case with dashes
+     * @param reason the cause in human-readable form
      */
     record Closed(String code, String reason) implements ConnectionOutput {}
 }

@@ -3,22 +3,26 @@ package dev.starling.swarm;
 import dev.starling.core.Machine;
 
 /**
- * What carries the streams of one connection: {@link ConnectionMachine} over a plain byte stream, or a transport's own. Beside what
- * it puts out it tells how far the bytes are that were written to streams.
+ * The protocol stack that carries the streams of one connection: either {@link ConnectionMachine} on a plain byte
+ * stream or a transport's own implementation. In addition to its outputs, it reports the delivery progress of the bytes
+ * written to streams.
  */
 public interface ConnectionStack extends Machine<ConnectionInput, ConnectionOutput> {
-    /** Bytes that were written to streams and have not left, or of which nobody knows yet whether they have come. */
+    /** Returns the number of written bytes that have not been sent, or whose arrival is not yet confirmed. */
     long unarrivedBytes();
 
-    /** Bytes that were written to streams and wait to be sent. */
+    /** Returns the number of written bytes that are waiting to be sent. */
     long waitingBytes();
 
-    /** Bytes that were written to streams and have left. */
+    /** Returns the number of written bytes that have been sent. */
     long takenBytes();
 
-    /** Bytes that were written to streams which nobody here has reset, and that will not be sent, or not if it ended now. */
+    /**
+     * Returns the number of written bytes that were lost, or would be if the connection ended now. Streams that the
+     * application has reset do not count.
+     */
     long undeliveredBytes();
 
-    /** How much of the room given by {@link ConnectionInput.Room} is left. */
+    /** Returns the unused send credit from {@link ConnectionInput.Room}. */
     long roomBytes();
 }

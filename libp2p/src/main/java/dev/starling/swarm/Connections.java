@@ -13,10 +13,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections there are. Several with one peer are allowed. Which of them is best is decided by what both ends know:
- * direct before relayed, then those dialed by the peer of the smaller id, then the youngest. When both have dialed each
- * other at once, both use the same one, and the one who has dialed the other closes that after it has been idle: one end
- * decides, so never are both closed.
+ * The table of established connections. It enforces the connection limits and closes duplicates.
+ *
+ * <p>A peer may have several connections. The best one is chosen by criteria that both ends know: direct before
+ * relayed, then those dialed by the peer with the smaller id, then the youngest. After a simultaneous dial, both ends
+ * therefore use the same connection. Only the dialer of the other connection closes it once it is idle, so the two are
+ * never both closed.
  */
 final class Connections {
     private final PeerId self;
@@ -52,7 +54,7 @@ final class Connections {
         trimOutbound = new Trim(true);
     }
 
-    /** Set while one direction has more than its high mark: the moment at which some of them may go. */
+    /** The trimming timer of one direction. It is scheduled while that direction is above its high watermark. */
     private final class Trim extends Alarms.Alarm {
         private final boolean outbound;
         private final SwarmConfig.Marks marks;
@@ -68,7 +70,7 @@ final class Connections {
             return outbound ? count() - inbound : inbound;
         }
 
-        /** Called after each input, so it costs nothing while there is nothing to do. */
+        /** Checks the watermark. This runs after each input, so it must be cheap when there is nothing to trim. */
         void watch(Env<? super SwarmOutput> env) {
             if (total() <= marks.high()) {
                 alarms.at(this, Env.NEVER);
@@ -100,14 +102,18 @@ final class Connections {
                     .toList();
             List<Kept> order = eviction(env).order(settled, marks.low());
             for (Kept kept : order.subList(0, Math.min(settled.size() - marks.low(), order.size()))) {
-                drop(kept, "trimmed", "more connections than wanted, and others are worth more", env);
+                drop(
+                        kept,
+                        "trimmed",
+                        "the number of connections exceeded the high watermark, and this one had a low priority",
+                        env);
             }
-            // Those who are protected or shielded today may not be later.
+            // Connections that are protected or shielded now may become eligible later.
             alarms.at(this, total() > marks.high() ? nowNs + trimming.silenceNs() : Env.NEVER);
         }
     }
 
-    // ---- what there is
+    // ---- lookup
 
     @Nullable
     Kept get(long link) {
@@ -126,7 +132,7 @@ final class Connections {
         return byPeer.size();
     }
 
-    /** Entries of every table. */
+    /** Returns the total number of entries in all tables. */
     int size() {
         return byLink.size() + byPeer.size() + ips.size();
     }
@@ -135,7 +141,7 @@ final class Connections {
         return byPeer.containsKey(peer);
     }
 
-    /** The one to be used. */
+    /** Returns the preferred connection to a peer. */
     Optional<Kept> best(PeerId peer) {
         return byPeer.getOrDefault(peer, List.of()).stream()
                 .filter(kept -> !kept.leaving)
@@ -153,12 +159,13 @@ final class Connections {
         return kept.outbound == self.compareTo(kept.peer) < 0;
     }
 
-    // ---- coming
+    // ---- admission
 
     /**
-     * Makes room for a connection and keeps it.
+     * Admits a connection, evicting another one if necessary.
      *
-     * @return why it cannot be kept; then nothing has changed for it, the caller drops the link
+     * @return empty on success, or the code for the refusal; in that case the connection was not added, and the caller
+     *     must drop the link
      */
     Optional<String> keep(Kept.Origin origin, Env<? super SwarmOutput> env) {
         Kept newcomer = new Kept(origin, this, alarms, env.nowNs());
@@ -174,9 +181,9 @@ final class Connections {
             return Optional.of("too-many");
         }
         boolean first = !connected(newcomer.peer);
-        // Making room may have taken the one that was to be replaced.
+        // The eviction may already have removed the connection that was to be replaced.
         replaced.filter(kept -> byLink.containsKey(kept.link)).ifPresent(kept -> {
-            report(kept, "duplicate", "another connection with the same peer takes its place", env);
+            report(kept, "duplicate", "replaced by another connection to the same peer", env);
             unlink(kept);
         });
         add(newcomer, env);
@@ -196,7 +203,10 @@ final class Connections {
         env.out(new SwarmOutput.Keep(newcomer.link, newcomer.peer, newcomer.outbound));
     }
 
-    /** Who goes for one too many of a peer: an idle old one, else the one preferred least; both ends choose alike. */
+    /**
+     * Selects the connection to replace when a peer is at its limit: an old idle one, or else the least preferred one.
+     * Both ends make the same choice.
+     */
     private Optional<Kept> leastOfPeer(Kept newcomer, long nowNs) {
         List<Kept> present = byPeer.getOrDefault(newcomer.peer, List.of());
         long oldNs = nowNs - config.trimming().graceNs();
@@ -217,13 +227,13 @@ final class Connections {
                 || (config.inMax() > 0 && evictInbound(env) && count() < config.max());
     }
 
-    /** Whether an outbound connection would find room. */
+    /** Returns whether a new outbound connection could be admitted. */
     boolean roomOutbound(Env<? super SwarmOutput> env) {
         return config.outMax() > 0
                 && (count() - inbound < config.outMax() || idleOutbound(env).isPresent());
     }
 
-    /** The outbound connection that is worth least, if it is idle. */
+    /** Returns the least valuable idle outbound connection, if there is one. */
     private Optional<Kept> idleOutbound(Env<? super SwarmOutput> env) {
         List<Kept> idle =
                 byLink.values().stream().filter(k -> k.outbound && k.idle()).toList();
@@ -232,13 +242,13 @@ final class Connections {
 
     private boolean evictOutbound(Env<? super SwarmOutput> env) {
         Optional<Kept> victim = idleOutbound(env);
-        victim.ifPresent(kept -> drop(kept, "evicted", "another connection takes its place", env));
+        victim.ifPresent(kept -> drop(kept, "evicted", "evicted to make room for another connection", env));
         return victim.isPresent();
     }
 
     private boolean evictInbound(Env<? super SwarmOutput> env) {
         Optional<Kept> victim = eviction(env).forInbound(byLink.values());
-        victim.ifPresent(kept -> drop(kept, "evicted", "another connection takes its place", env));
+        victim.ifPresent(kept -> drop(kept, "evicted", "evicted to make room for another connection", env));
         return victim.isPresent();
     }
 
@@ -252,7 +262,7 @@ final class Connections {
         return eviction;
     }
 
-    // ---- being there
+    // ---- established connections
 
     void streams(long link, int count, Env<? super SwarmOutput> env) {
         Kept kept = byLink.get(link);
@@ -270,7 +280,7 @@ final class Connections {
         }
     }
 
-    /** Sets the moment at which connections of this peer that nobody needs are closed. */
+    /** Schedules the closing of the peer's redundant connections. */
     private void settle(PeerId peer) {
         List<Kept> present = byPeer.getOrDefault(peer, List.of());
         boolean othersDo = present.stream().anyMatch(k -> dialedBySmaller(k) && !k.relayed && !k.leaving);
@@ -287,15 +297,19 @@ final class Connections {
         drop(kept, "duplicate", "another connection with the same peer is used instead", env);
     }
 
-    /** Lets go of what is more than wanted; called once everything else about an input is done. */
+    /** Trims the connections above the watermarks. It is called at the end of each input. */
     void trim(Env<? super SwarmOutput> env) {
         trimInbound.watch(env);
         trimOutbound.watch(env);
     }
 
-    // ---- going
+    // ---- removal
 
-    /** @return whether there was such a connection */
+    /**
+     * Removes a connection that has ended.
+     *
+     * @return whether the connection was in the table
+     */
     boolean gone(long link, Env<? super SwarmOutput> env) {
         Kept kept = byLink.get(link);
         if (kept != null) {

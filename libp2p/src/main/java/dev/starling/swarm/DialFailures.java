@@ -16,7 +16,7 @@ final class DialFailures<K> {
 
     private final SwarmConfig.BackOff config;
     private final Backoff backoff;
-    /** The one that failed longest ago stands first. */
+    /** The entries, least recently failed first. */
     private final Map<K, Entry> entries = new LinkedHashMap<>();
 
     DialFailures(SwarmConfig.BackOff config) {
@@ -24,13 +24,13 @@ final class DialFailures<K> {
         this.config = config;
     }
 
-    /** Until when the key is left alone; not after {@code nowNs} when it is not. */
+    /** Returns the end of the key's backoff. The result is at most {@code nowNs} if the key is not in backoff. */
     long untilNs(K key, long nowNs) {
         Entry entry = entries.get(key);
         return entry == null ? nowNs : entry.untilNs();
     }
 
-    /** The same, but no longer than for {@code mostNs} after the last failure. */
+    /** Returns the end of the key's backoff, capped at {@code maxNs} after its last failure. */
     long untilNs(K key, long nowNs, long mostNs) {
         Entry entry = entries.get(key);
         return entry == null ? nowNs : Math.min(entry.untilNs(), entry.sinceNs() + mostNs);

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Which addresses are never dialed, and why. */
+/** Decides which addresses are never dialed, and gives the reason. */
 final class DialRules {
-    /** Our own endpoints: enough for every interface of a large machine with every transport. */
+    /** The maximum number of our own addresses, enough for every transport on every interface of a large machine. */
     private static final int OWN_MAX = 256;
 
-    /** Of an address that a peer's id still fits behind, in bytes: a whole one has 1,024. */
+    /** The maximum size of an address in bytes. It leaves room to append a peer id within the limit of 1,024. */
     private static final int LENGTH_MAX = 950;
 
-    /** Why not. */
+    /** The reason why an address is not dialed. */
     record Refusal(String code, String reason) {}
 
     private final Predicate<Multiaddr> dialable;
@@ -35,7 +35,7 @@ final class DialRules {
     void listens(List<Multiaddr> addresses) {
         Set<Multiaddr> all = new LinkedHashSet<>();
         Set<Endpoint> endpoints = new LinkedHashSet<>();
-        // A relay's endpoint is not ours, and others are reached by it, too.
+        // A relay's endpoint is not ours, and other peers are reached through it too.
         Stream<Multiaddr> direct = addresses.stream().filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT));
         direct.limit(OWN_MAX).forEach(address -> {
             address.withoutPeerId().ifPresent(all::add);
@@ -45,20 +45,24 @@ final class DialRules {
         ownEndpoints = endpoints;
     }
 
-    /** @param address without the peer's id at its end */
+    /**
+     * Returns the reason why the address must not be dialed, or empty if it may be.
+     *
+     * @param address an address without a trailing peer id
+     */
     Optional<Refusal> refusal(Multiaddr address, long nowNs) {
         if (address.peerId().isPresent() || address.bytes().length() > LENGTH_MAX) {
-            return refused("bad-address", "no peer's id fits behind it");
+            return refused("bad-address", "the address is too long or has more than one trailing peer id");
         }
         boolean relayed = address.has(MultiaddrProtocol.P2P_CIRCUIT);
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isPresent()) {
             IpAddress ip = endpoint.get().ip();
             if (ip.isAny() || ip.isMulticastOrReserved()) {
-                return refused("bad-address", ip + " is nobody's address");
+                return refused("bad-address", ip + " is not a unicast address");
             }
             if (endpoint.get().port() == 0) {
-                return refused("bad-address", "nobody can be reached at port 0");
+                return refused("bad-address", "port 0 cannot be dialed");
             }
             if (bans.banned(ip, nowNs)) {
                 return refused("banned", ip + " is banned");
@@ -68,7 +72,7 @@ final class DialRules {
             return refused("self", "this is our own address");
         }
         if (!dialable.test(address)) {
-            return refused("no-transport", "no transport here dials such an address");
+            return refused("no-transport", "no configured transport supports this address");
         }
         return Optional.empty();
     }

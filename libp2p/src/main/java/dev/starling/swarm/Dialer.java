@@ -18,11 +18,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** All races: who waits for whom, how many dials are under way, and what has failed before. */
+/**
+ * Coordinates all outbound connection attempts. It tracks the pending requests, their races, the dials in flight and
+ * the dial backoffs.
+ */
 final class Dialer {
     /**
-     * Where the application itself wants to go, or where the peer has been reached before, is tried again this long after a
-     * failure at the latest: a peer that restarts is missed for seconds. What strangers tell waits as long as it has to.
+     * The maximum backoff for addresses that the application has given or that have led to the peer before, so that a
+     * restarting peer is missed only for seconds. Addresses from other peers get the full backoff.
      */
     private static final long OWN_NS = 10_000_000_000L;
 
@@ -34,15 +37,18 @@ final class Dialer {
     private final Tally tally;
 
     private final Map<Long, Race> byToken = new LinkedHashMap<>();
-    /** The race that several may wait for, by whom it is about. */
+    /** The race that concurrent requests for the same peer share, by peer. */
     private final Map<PeerId, Race> shared = new LinkedHashMap<>();
 
     private final Map<Long, Race.Runner> byLink = new LinkedHashMap<>();
     private final Map<PeerId, Integer> dialsOf = new LinkedHashMap<>();
-    /** Races that could go on if there were a slot; the one that has waited longest first. */
+    /** The races that are waiting for a dial slot, longest waiting first. */
     private final Set<Race> starving = new LinkedHashSet<>();
 
-    /** Addresses without a peer id: nobody answered there. With one: whoever answered is not that peer, or was silent. */
+    /**
+     * The backoff per address. A key without a peer id means that nothing responded there. A key with one means that a
+     * connection was made but did not authenticate as that peer.
+     */
     private final DialFailures<Multiaddr> addresses;
 
     private final DialFailures<PeerId> peers;
@@ -50,7 +56,11 @@ final class Dialer {
     private final BlackHole blackHole;
     private long nextLink = 1;
 
-    /** @param connection the one to be used with a peer */
+    /**
+     * Creates the dialer.
+     *
+     * @param connection returns the preferred existing connection to a peer
+     */
     Dialer(
             SwarmConfig.Dialing config,
             PeerBook book,
@@ -91,7 +101,7 @@ final class Dialer {
         return connection.apply(peer).map(kept -> kept.link);
     }
 
-    // ---- questions and answers
+    // ---- requests and results
 
     boolean waits(long token) {
         return byToken.containsKey(token);
@@ -101,7 +111,7 @@ final class Dialer {
         return byToken.size() >= config.limits().connectsMax();
     }
 
-    /** A question that no connection answers yet. */
+    /** Starts or joins a race for a request that no existing connection satisfies. */
     void connect(SwarmInput.Connect connect, Optional<PeerId> peer, Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         Race race = peer.isPresent() && !connect.anew() ? shared.get(peer.get()) : null;
@@ -115,7 +125,7 @@ final class Dialer {
         race.join(connect.token(), saturated(nowNs, connect.timeoutNs()));
         addGiven(race, peer, connect.addresses(), nowNs);
         if (peer.isPresent()) {
-            // A further connection is wanted for being better than the one there is: no relay makes it that.
+            // An additional connection is meant to be better than the existing one, so relayed addresses are skipped.
             addKnown(race, peer.get(), connect.anew() && best(peer.get()).isPresent(), nowNs);
         }
         race.rank();
@@ -134,7 +144,7 @@ final class Dialer {
             if (peer.isPresent() && named.isPresent() && !named.equals(peer)) {
                 race.refuse(address, "wrong-peer", "it leads to " + named.get() + " instead of " + peer.get());
             } else if (bare.isEmpty()) {
-                race.refuse(address, "bad-address", "a peer's id alone leads nowhere");
+                race.refuse(address, "bad-address", "the address has only a peer id and no transport");
             } else {
                 race.add(new Candidate(bare.get(), peer.or(() -> named), false), nowNs);
             }
@@ -160,9 +170,9 @@ final class Dialer {
     }
 
     /**
-     * There is a connection with a peer that this side's race has not made.
+     * Reports a connection to a peer that did not come from that peer's shared race.
      *
-     * @param ourDialsWin whether a connection that we have dialed is preferred by both sides
+     * @param ourDialsWin whether both sides prefer a connection that we have dialed
      */
     void connected(PeerId peer, long link, boolean ourDialsWin, Env<? super SwarmOutput> env) {
         peers.worked(peer);
@@ -172,7 +182,7 @@ final class Dialer {
         }
     }
 
-    /** Nobody is to reach this peer. */
+    /** Fails all races for a peer that has been banned. */
     void banned(PeerId peer, Env<? super SwarmOutput> env) {
         for (Race race : new LinkedHashSet<>(byToken.values())) {
             if (race.peer.equals(Optional.of(peer))) {
@@ -207,7 +217,7 @@ final class Dialer {
                         < config.limits().dialsOfPeerMax();
     }
 
-    /** Whether an address waits for the slot of another. */
+    /** Returns whether a race is waiting for a dial slot. */
     boolean isStarved() {
         return !starving.isEmpty();
     }
@@ -220,7 +230,7 @@ final class Dialer {
         }
     }
 
-    /** When this may be tried at the earliest. */
+    /** Returns the earliest time at which the candidate may be dialed. */
     long notBeforeNs(Candidate candidate, long nowNs) {
         long mostNs = candidate.told() ? Env.NEVER / 4 : OWN_NS;
         long notBeforeNs = addresses.untilNs(candidate.address(), nowNs, mostNs);
@@ -268,7 +278,7 @@ final class Dialer {
         runner.race().peer.ifPresent(peer -> dialsOf.computeIfPresent(peer, (p, n) -> n > 1 ? n - 1 : null));
     }
 
-    /** A dial has come to nothing; the caller pumps the race. */
+    /** Handles a failed dial. The caller must then advance the race. */
     void over(Race.Runner runner, String code, String reason, Env<? super SwarmOutput> env) {
         release(runner);
         tally.add("dials", code);
@@ -276,7 +286,7 @@ final class Dialer {
         runner.race().failed(runner, code, reason, env.nowNs());
     }
 
-    /** The peer is there, and it is we who do not want the connection: no verdict about the address. */
+    /** Handles a dial that reached the peer but that we rejected locally. The address is not penalized. */
     void unwanted(Race.Runner runner, String code, String reason, Env<? super SwarmOutput> env) {
         release(runner);
         tally.add("dials", code);
@@ -300,18 +310,19 @@ final class Dialer {
                 book.failed(expected.get(), candidate.address(), env.nowNs());
             }
         }
-        // Who answers under another name may still be somebody's peer: only this pair is left alone.
+        // A host that authenticates as another peer may be valid for that peer, so only this address and peer pair
+        // backs off.
         Multiaddr key = runner.arrived && expected.isPresent()
                 ? pair(candidate.address(), expected.get())
                 : candidate.address();
         addresses.failed(key, env.nowNs(), env.random());
     }
 
-    /** Somebody else has won, or nobody waits: no verdict about the address. */
+    /** Handles a dial that lost the race or is no longer needed. The address is not penalized. */
     void cancelled(Race.Runner runner, long nowNs) {
         release(runner);
         tally.add("dials.cancelled");
-        // A head start and no sign of life: the way that lost is as good as closed.
+        // The dial had a head start and got no response, which counts as evidence of an IPv6 black hole.
         if (runner.candidate.publicIpv6()
                 && !runner.arrived
                 && nowNs - runner.startedNs >= config.pace().nextNs()) {
@@ -319,7 +330,7 @@ final class Dialer {
         }
     }
 
-    /** The link of this runner is a connection now. */
+    /** Handles a dial whose link has become a connection. */
     void won(Race.Runner runner, PeerId peer, Env<? super SwarmOutput> env) {
         release(runner);
         addresses.worked(runner.candidate.address());
@@ -329,12 +340,12 @@ final class Dialer {
         connected(peer, runner.link, false, env);
     }
 
-    /** Every address has failed. */
+    /** Starts the peer's backoff after all its addresses have failed. */
     void peerFailed(Race race, Env<? super SwarmOutput> env) {
         race.peer.ifPresent(peer -> peers.failed(peer, env.nowNs(), env.random()));
     }
 
-    /** Gives free slots to those who wait; called once everything else about an input is done. */
+    /** Gives free dial slots to the waiting races. It is called at the end of each input. */
     void feed(Env<? super SwarmOutput> env) {
         if (starving.isEmpty() || byLink.size() >= config.limits().dialsMax()) {
             return;
@@ -358,7 +369,7 @@ final class Dialer {
         return byLink.size();
     }
 
-    /** Entries of every table, for those who count. */
+    /** Returns the total number of entries in all tables, for statistics. */
     int size() {
         return byToken.size() + shared.size() + byLink.size() + dialsOf.size() + starving.size();
     }

@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * Which connection goes when there is no room (after Bitcoin Core's node eviction). Inbound connections are an attacker's
- * to make in any number, so among them some are shielded by marks that are hard to forge, each for a few only: being in
- * one of a few neighbourhoods that nobody can predict, being near, being regarded by the application, being in use for
- * long, and, half of the rest, having been here longest. Of those left, the youngest of the largest neighbourhood goes.
- * An attacker who comes from few neighbourhoods pushes out himself; one who comes from many still not those shielded.
+ * Selects the connections to evict when a limit is reached. The policy follows Bitcoin Core's node eviction.
+ *
+ * <p>An attacker can open any number of inbound connections, so a few are shielded for each of several properties that
+ * are hard to forge: being in one of a few unpredictably chosen network groups, low latency, a positive tag from the
+ * application, and long use. The older half of the rest is shielded too. Among the others, the youngest connection of
+ * the largest network group is evicted. An attacker in few groups therefore evicts its own connections, and one in many
+ * groups still cannot evict the shielded ones.
  */
 final class Eviction {
     private static final int NEIGHBOURHOODS = 4;
@@ -27,17 +29,21 @@ final class Eviction {
 
     private final Regard regard;
     private final ToLongFunction<PeerId> latencyNs;
-    /** What an attacker does not know. */
+    /** The random key that makes the choice of shielded network groups unpredictable. */
     private final long secret;
 
-    /** @param latencyNs of a peer; the largest number where it is not known */
+    /**
+     * Creates the policy.
+     *
+     * @param latencyNs returns a peer's RTT, or {@link Long#MAX_VALUE} if it is unknown
+     */
     Eviction(Regard regard, ToLongFunction<PeerId> latencyNs, long secret) {
         this.regard = regard;
         this.latencyNs = latencyNs;
         this.secret = secret;
     }
 
-    /** Whom an inbound newcomer replaces. */
+    /** Returns the connection that a new inbound connection replaces, if any. */
     Optional<Kept> forInbound(Collection<Kept> all) {
         List<Kept> inbound = new ArrayList<>();
         for (Kept kept : all) {
@@ -50,10 +56,10 @@ final class Eviction {
     }
 
     /**
-     * Who goes when there are more than wanted, first to go first: the least regarded, of these idle ones, of these the
-     * youngest. Protected connections are not among them, and of inbound ones those shielded are not.
+     * Returns the connections in trimming order: lowest tag value first, then idle ones, then the youngest. Protected
+     * connections and shielded inbound ones are excluded.
      *
-     * @param shieldedMax no more than so many, so that there is always somebody to go
+     * @param shieldedMax the maximum number of shielded connections, so that some can always be trimmed
      */
     List<Kept> order(Collection<Kept> all, int shieldedMax) {
         List<Kept> order = new ArrayList<>();
@@ -102,7 +108,7 @@ final class Eviction {
                 .toList();
     }
 
-    /** The longest-lived of each group, groups in an order that depends on the secret. */
+    /** Returns the oldest connection of each network group, with the groups in an order that depends on the secret. */
     private List<Kept> oldestOfGroups(List<Kept> rest) {
         Map<Optional<Prefix>, Kept> oldest = new LinkedHashMap<>();
         for (Kept kept : rest) {
@@ -113,7 +119,7 @@ final class Eviction {
                 .toList();
     }
 
-    /** SplitMix64's finisher over the group and the secret. */
+    /** Hashes the group and the secret with the SplitMix64 finalizer. */
     private long mixed(Optional<Prefix> group) {
         long z = secret
                 + group.map(prefix ->

@@ -3,14 +3,14 @@ package dev.starling.swarm;
 import java.nio.ByteBuffer;
 
 /**
- * What the other side of a new connection says first. Where that is no multistream-select it often tells what is spoken
- * instead, and so what is wrong with the address.
+ * Records the first bytes that the remote peer sends on a new connection. If they are not multistream-select, they
+ * often reveal the actual protocol, and thus what is wrong with the address.
  */
 final class FirstBytes {
     private static final int COUNT = 5;
-    /** "HTTP/" of an answer. */
+    /** The "HTTP/" that begins a response. */
     private static final long HTTP_ANSWER = 0x48_54_54_50_2FL;
-    /** "GET /" of a request. */
+    /** The "GET /" that begins a request. */
     private static final long HTTP_REQUEST = 0x47_45_54_20_2FL;
     /** A TLS record's type and the first byte of its version (RFC 8446 §5.1). */
     private static final long TLS_ALERT = 0x15_03;
@@ -28,14 +28,14 @@ final class FirstBytes {
     }
 
     /**
-     * Why no security protocol was agreed on.
+     * Returns a more specific explanation of why no security protocol was negotiated, if the bytes allow one.
      *
-     * @param reason what the negotiation says
-     * @param dialer whether the address is one that was dialed here
+     * @param reason the failure reason from the negotiation
+     * @param dialer whether we dialed the connection
      */
     String explain(String reason, boolean dialer) {
         if (count == 0) {
-            return dialer ? reason + "; it may speak something else there, such as WebSocket (/ws)" : reason;
+            return dialer ? reason + "; the port may use another protocol, such as WebSocket (/ws)" : reason;
         }
         if (count < COUNT) {
             return reason;
@@ -43,14 +43,14 @@ final class FirstBytes {
         long record = bytes >> (8 * (COUNT - 2));
         if (record == TLS_ALERT || record == TLS_HANDSHAKE) {
             return dialer
-                    ? "TLS is spoken there: the address may want /tls/ws at its end"
-                    : "the other side speaks TLS, as it does with an address that ends with /tls/ws; here it has none of these";
+                    ? "the remote port speaks TLS; try appending /tls/ws to the address"
+                    : "the remote peer speaks TLS, as if it had dialed a /tls/ws address, but this listener is not /tls/ws";
         }
         if (bytes == HTTP_ANSWER) {
-            return "HTTP is spoken there: the address may want /ws at its end";
+            return "the remote port speaks HTTP; try appending /ws to the address";
         }
         if (bytes == HTTP_REQUEST) {
-            return "the other side speaks HTTP, as it does with an address that ends with /ws; here it has no /ws";
+            return "the remote peer speaks HTTP, as if it had dialed a /ws address, but this listener is not /ws";
         }
         return reason;
     }

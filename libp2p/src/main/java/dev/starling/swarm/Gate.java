@@ -11,9 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who is let in to prove who it is, and for how long. Cheapest checks first. */
+/**
+ * Admission control for inbound connections before their handshake, including the handshake timeout. The cheapest
+ * checks run first.
+ */
 final class Gate {
-    /** Who is let in but has not proven anything. */
+    /** An admitted inbound connection that is not authenticated yet. */
     final class Pending extends Alarms.Alarm {
         final long link;
         final Multiaddr remote;
@@ -28,14 +31,14 @@ final class Gate {
             sinceNs = nowNs;
         }
 
-        /** Those from whom one attacker would come. */
+        /** Returns the network that a single attacker is likely to control: a /24 for IPv4 or a /48 for IPv6. */
         Optional<Prefix> neighbourhood() {
             return ip.map(address -> Prefix.of(address, address.v4() ? 24 : 48));
         }
 
         @Override
         void due(Env<? super SwarmOutput> env) {
-            drop(this, "timeout", "no proof in time of who it is", env);
+            drop(this, "timeout", "the remote peer did not authenticate in time", env);
         }
     }
 
@@ -44,7 +47,7 @@ final class Gate {
     private final IpCounts ips;
     private final Alarms alarms;
     private final Tally tally;
-    /** The oldest first. */
+    /** The pending connections, oldest first. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     Gate(SwarmConfig.Inbound config, Bans bans, IpCounts ips, Alarms alarms, Tally tally) {
@@ -55,7 +58,7 @@ final class Gate {
         this.tally = tally;
     }
 
-    /** The address itself; none behind a relay, whose address says nothing about who comes. */
+    /** Returns the remote IP address, or empty for a relayed connection, where the address is only the relay's. */
     static Optional<IpAddress> address(Multiaddr remote) {
         return remote.has(MultiaddrProtocol.P2P_CIRCUIT)
                 ? Optional.empty()
@@ -67,7 +70,8 @@ final class Gate {
         Optional<String> refusal = refusal(newcomer, env);
         if (refusal.isPresent()) {
             tally.add("in.refused", refusal.get());
-            env.out(new SwarmOutput.Drop(link, refusal.get(), "not let in: " + refusal.get() + ", from " + remote));
+            env.out(new SwarmOutput.Drop(
+                    link, refusal.get(), "inbound connection refused: " + refusal.get() + ", from " + remote));
             return;
         }
         pending.put(link, newcomer);
@@ -94,7 +98,10 @@ final class Gate {
                 : Optional.of("too-many-pending");
     }
 
-    /** The oldest of the most crowded neighbourhood makes room, unless it is young and the newcomer's is as crowded. */
+    /**
+     * Evicts the oldest pending connection of the network that has the most. It returns false instead if that
+     * connection is young and the new one's network has about as many.
+     */
     private boolean pushOut(Pending newcomer, Env<? super SwarmOutput> env) {
         Map<Optional<Prefix>, Integer> crowds = new LinkedHashMap<>();
         pending.values().forEach(p -> crowds.merge(p.neighbourhood(), 1, Integer::sum));
@@ -112,7 +119,7 @@ final class Gate {
         if (!lonelier && newcomer.sinceNs - oldest.get().sinceNs < config.youngNs()) {
             return false;
         }
-        drop(oldest.get(), "pushed-out", "others wait to be let in", env);
+        drop(oldest.get(), "pushed-out", "evicted because too many inbound connections are pending", env);
         return true;
     }
 
@@ -121,7 +128,7 @@ final class Gate {
         return pending.get(link);
     }
 
-    /** It is pending no more; its address goes on counting when it becomes a connection. */
+    /** Removes a pending connection. If it becomes established, it continues to count for its IP address. */
     void remove(Pending gone, boolean kept) {
         pending.remove(gone.link);
         alarms.at(gone, Env.NEVER);
@@ -136,7 +143,7 @@ final class Gate {
         env.out(new SwarmOutput.Drop(who.link, code, reason));
     }
 
-    /** Drops who has become unwanted. */
+    /** Drops the pending connections whose addresses have been banned. */
     void dropBanned(Env<? super SwarmOutput> env) {
         for (Pending who : java.util.List.copyOf(pending.values())) {
             if (who.ip.isPresent() && bans.banned(who.ip.get(), env.nowNs())) {

@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** How many inbound connections, pending or not, each address has, and how fast new ones come. */
+/**
+ * Limits the inbound connections per IP address and prefix, both their number (pending or established) and their rate.
+ */
 final class IpCounts {
     private static final int SITE_BITS = 48;
 
@@ -21,7 +23,7 @@ final class IpCounts {
         sites = new RateTable<>(1, config.sitePeriodNs(), config.siteBurst(), config.prefixesMax());
     }
 
-    /** Why no further connection of this address is taken now. */
+    /** Returns the code for refusing another connection from this address, or empty to accept it. */
     Optional<String> refusal(IpAddress ip, long nowNs) {
         if (exempt(ip)) {
             return Optional.empty();
@@ -72,12 +74,12 @@ final class IpCounts {
         counts.merge(prefix, change, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
     }
 
-    /** Entries of the counts, which are zero when nobody is connected. */
+    /** Returns the number of counted prefixes, which is zero when there are no connections. */
     int size() {
         return counts.size();
     }
 
-    /** Prefixes whose rate is remembered. */
+    /** Returns the number of prefixes whose rate is tracked. */
     int rates() {
         return subscribers.size() + sites.size();
     }

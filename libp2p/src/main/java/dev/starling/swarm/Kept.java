@@ -5,25 +5,27 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import java.util.Optional;
 
-/** A connection. Its alarm is the moment at which it is superfluous, see {@link Connections}. */
+/**
+ * The swarm's record of an established connection. Its timer closes it once it is redundant; see {@link Connections}.
+ */
 final class Kept extends Alarms.Alarm {
     final long link;
     final PeerId peer;
     final boolean outbound;
     final Optional<IpAddress> ip;
     final boolean relayed;
-    /** Asked for beside others: nobody closes it for being one of several. */
+    /** Whether it was requested as an additional connection, in which case it is never closed as a duplicate. */
     final boolean anew;
 
     final long sinceNs;
     private final Connections connections;
-    /** It takes no new streams, and ends when those that there are have ended. */
+    /** Whether it is shutting down: it accepts no new streams and ends after the existing ones. */
     boolean leaving;
 
     private int streams;
     private long idleSinceNs;
 
-    /** What is known of a connection when it comes to be. */
+    /** The properties of a connection at the time that it is established. */
     record Origin(long link, PeerId peer, boolean outbound, Optional<IpAddress> ip, boolean relayed, boolean anew) {}
 
     Kept(Origin origin, Connections connections, Alarms alarms, long nowNs) {
@@ -54,7 +56,7 @@ final class Kept extends Alarms.Alarm {
         return idleSinceNs;
     }
 
-    /** The addresses that count as one neighbourhood; those without an address are one too. */
+    /** Returns the connection's network group. All connections without an IP address form one group. */
     Optional<Prefix> group() {
         return ip.map(Prefix::group);
     }

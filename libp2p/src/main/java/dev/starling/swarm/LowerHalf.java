@@ -5,9 +5,9 @@ import dev.starling.core.LayerInput;
 import dev.starling.secure.Secured;
 import java.nio.ByteBuffer;
 
-/** What is below a connection's multiplexer: it becomes ready once, and then carries the multiplexer's bytes. */
+/** The layers below a connection's multiplexer. They become ready once, and then carry the multiplexer's bytes. */
 interface LowerHalf {
-    /** What the upper half learns. Buffers are lent. */
+    /** The callbacks to the layers above. Buffers are borrowed. */
     interface Above {
         void ready(Secured channel, String muxer, Env<? super ConnectionOutput> env);
 
@@ -22,7 +22,7 @@ interface LowerHalf {
 
     void fromBelow(LayerInput input, Env<? super ConnectionOutput> env);
 
-    /** Bytes of the muxer, or of the negotiation about it, for the other side. */
+    /** Sends bytes from the multiplexer, or from its negotiation, to the remote peer. */
     void down(ByteBuffer data, Env<? super ConnectionOutput> env);
 
     void tick(Env<? super ConnectionOutput> env);
@@ -30,8 +30,8 @@ interface LowerHalf {
     long deadlineNs();
 
     /**
-     * Lets out what the upper half has said last, announces the end where there is a way to, and then does {@code last}; at once, or
-     * when what is being done has come to its end. Nothing more passes.
+     * Flushes the last data from above, sends a close notification if the protocol has one, and then runs {@code last}.
+     * This happens immediately, or after the current input has been handled. No data passes afterwards.
      */
     void close(Env<? super ConnectionOutput> env, Runnable last);
 }

@@ -3,25 +3,27 @@ package dev.starling.swarm;
 import dev.starling.mux.MultistreamMachine;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of a connection, from the first byte of its negotiation on. */
+/** The state of one stream of a connection, from the start of its protocol negotiation. */
 final class NegotiatedStream {
     final long number;
-    /** The token of a stream that we have opened. */
+    /** The request token of an outbound stream. */
     final long token;
 
     final boolean ours;
-    /** Null once it has agreed: bytes pass by. */
+    /** The negotiation, or null once it is complete and bytes bypass it. */
     @Nullable
     MultistreamMachine choice;
-    /** Whether the application knows of it. */
+    /** Whether the stream has been reported to the application. */
     boolean announced;
-    /** Whether the other side has finished; told to the application after the announcement. */
+    /**
+     * Whether the remote peer has sent its FIN. The application learns this only after the stream has been reported.
+     */
     boolean finished;
-    /** Whether we have finished and the other side has not been told yet. */
+    /** Whether our FIN is deferred until the negotiation is complete. */
     boolean finishHeld;
-    /** Whether nobody reads any more and the muxer has not been told yet. */
+    /** Whether the application's StopReading is deferred until the negotiation is complete. */
     boolean stopReadingHeld;
-    /** What the muxer takes and the application has not been told of. */
+    /** The write credit from the multiplexer that has not been passed to the application yet. */
     int writable;
 
     NegotiatedStream(long number, long token, boolean ours, MultistreamMachine choice) {

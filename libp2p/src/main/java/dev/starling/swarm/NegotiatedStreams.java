@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a connection: each agrees on its protocol before the application hears of it. What goes to the muxer in
- * answer is queued, as the muxer is in the middle of its own work.
+ * Negotiates the protocol of each stream of a connection before the stream is reported to the application. Inputs for
+ * the multiplexer are queued, because these methods run inside the multiplexer's own call.
  */
 final class NegotiatedStreams {
     private static final SequencedMap<Long, NegotiatedStream> NOBODY =
@@ -29,7 +29,7 @@ final class NegotiatedStreams {
     private Map<Long, List<String>> wanted = Map.of();
 
     private Map<Long, NegotiatedStream> all = Map.of();
-    /** Those that have not agreed yet; each has the same time, so the first is the one whose time is over first. */
+    /** The streams that are still negotiating. All have the same timeout, so the first one expires first. */
     private SequencedMap<Long, NegotiatedStream> negotiating = NOBODY;
 
     NegotiatedStreams(Predicate<String> supported, Consumer<MuxInput> later) {
@@ -49,7 +49,10 @@ final class NegotiatedStreams {
         return choice == null ? Env.NEVER : choice.deadlineNs();
     }
 
-    /** Notes what a stream is wanted for; false when the token is in use or nothing is proposed. */
+    /**
+     * Records the protocols for a stream that is being opened. Returns false if the token is in use or the list is
+     * empty.
+     */
     boolean wanted(long token, List<String> protocols) {
         if (protocols.isEmpty() || wanted.containsKey(token)) {
             return false;
@@ -85,7 +88,7 @@ final class NegotiatedStreams {
     void opened(long token, long number, Env<? super ConnectionOutput> env) {
         List<String> protocols = takeWanted(token);
         if (protocols == null) {
-            throw new IllegalStateException("a stream was opened that nobody asked for: " + token);
+            throw new IllegalStateException("the multiplexer opened a stream for the unknown token " + token);
         }
         MultistreamMachine choice = protocols.size() == 1
                 ? MultistreamMachine.lazy(protocols.getFirst())
@@ -159,7 +162,7 @@ final class NegotiatedStreams {
         }
     }
 
-    /** Lines of the negotiation are short: at most 17 KiB over its whole life, below what a stream takes at once. */
+    /** Sends negotiation bytes. They total at most 17 KiB, which is less than a stream's initial write credit. */
     private void say(NegotiatedStream stream, ByteBuffer data) {
         byte[] copy = new byte[data.remaining()];
         data.get(copy);
@@ -196,8 +199,8 @@ final class NegotiatedStreams {
     }
 
     /**
-     * Whether our end waits until the other side has agreed to the protocol: js-libp2p resets a stream that ends while it
-     * still reads the proposal. What was written has left before, so this costs no round trip.
+     * Defers our FIN if the stream is still negotiating, and returns whether it did. js-libp2p resets a stream that
+     * ends while it is still reading the proposal. The written data has already been sent, so this costs no round trip.
      */
     boolean holdsFinish(long number) {
         NegotiatedStream stream = all.get(number);
@@ -208,7 +211,10 @@ final class NegotiatedStreams {
         return true;
     }
 
-    /** Whether reading goes on until the other side has agreed: somebody has to hear it. */
+    /**
+     * Defers StopReading if the stream is still negotiating, because the response must still be read. Returns whether
+     * it did.
+     */
     boolean holdsStopReading(long number) {
         NegotiatedStream stream = all.get(number);
         if (stream == null || stream.choice == null) {
@@ -230,14 +236,18 @@ final class NegotiatedStreams {
         }
     }
 
-    /** @param code of {@link ConnectionOutput.WasReset} */
+    /**
+     * Handles a reset.
+     *
+     * @param code the code for {@link ConnectionOutput.WasReset}
+     */
     void wasReset(long number, String code, Env<? super ConnectionOutput> env) {
         NegotiatedStream stream = all.get(number);
         if (stream != null && stream.announced) {
             env.out(new ConnectionOutput.WasReset(number, code));
         } else if (stream != null && stream.ours) {
             forget(number);
-            env.out(new ConnectionOutput.Refused(stream.token, "reset", "the other side has reset the new stream"));
+            env.out(new ConnectionOutput.Refused(stream.token, "reset", "the remote peer reset the new stream"));
         }
     }
 
@@ -257,7 +267,7 @@ final class NegotiatedStreams {
         }
     }
 
-    /** The stream is of no interest any more. */
+    /** Discards the state of a stream. */
     void forget(long number) {
         all = Sparse.without(all, number);
         settled(number);
@@ -269,7 +279,7 @@ final class NegotiatedStreams {
         }
     }
 
-    /** The connection is over: what was asked for will not be. */
+    /** Handles the end of the connection by refusing all pending open requests. */
     void closed(Env<? super ConnectionOutput> env) {
         wanted.keySet()
                 .forEach(token -> env.out(new ConnectionOutput.Refused(

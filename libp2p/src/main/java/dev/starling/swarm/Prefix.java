@@ -3,16 +3,20 @@ package dev.starling.swarm;
 import dev.starling.core.IpAddress;
 
 /**
- * The first bits of an address.
+ * An IP prefix.
  *
- * @param address with the rest zero
- * @param bits how many count: 0…32 for IPv4, 0…128 for IPv6
+ * @param address the address with all bits after the prefix cleared
+ * @param bits the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 record Prefix(IpAddress address, int bits) {
-    /** @throws IllegalArgumentException for a length that the family does not have */
+    /**
+     * Returns the prefix of {@code ip} with the given length.
+     *
+     * @throws IllegalArgumentException if the length is out of range for the address family
+     */
     static Prefix of(IpAddress ip, int bits) {
         if (bits < 0 || bits > (ip.v4() ? 32 : 128)) {
-            throw new IllegalArgumentException("no prefix of " + ip + " has " + bits + " bits");
+            throw new IllegalArgumentException("invalid prefix length " + bits + " for " + ip);
         }
         if (ip.v4()) {
             return new Prefix(new IpAddress(0, ip.low() & high(bits + 32) & 0xffffffffL, true), bits);
@@ -24,12 +28,15 @@ record Prefix(IpAddress address, int bits) {
         return bits <= 0 ? 0 : bits >= 64 ? -1L : -1L << (64 - bits);
     }
 
-    /** What one subscriber commonly has: an IPv4 address, or an IPv6 /56. */
+    /** Returns the prefix that one subscriber typically has: an IPv4 address or an IPv6 /56. */
     static Prefix subscriber(IpAddress ip) {
         return of(ip, ip.v4() ? 32 : 56);
     }
 
-    /** What one organisation commonly has and an attacker does not get many of: /16 of IPv4, /32 of IPv6. */
+    /**
+     * Returns the network group: an IPv4 /16 or an IPv6 /32. An organization typically has one, and an attacker cannot
+     * easily get many.
+     */
     static Prefix group(IpAddress ip) {
         return of(ip, ip.v4() ? 16 : 32);
     }

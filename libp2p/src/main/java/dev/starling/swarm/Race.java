@@ -17,20 +17,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses tried against each other for whoever waits (RFC 8305 section 5): each lane begins with its best address and
- * goes on to the next after a delay, or at once when one has failed. The first link that proves itself ends the race.
+ * A Happy Eyeballs race between the addresses of a peer (RFC 8305 section 5). Each lane starts with its best address
+ * and dials the next one after a delay, or immediately after a failure. The first link that authenticates ends the
+ * race.
  */
 final class Race extends Alarms.Alarm {
-    /** When nobody can wait any longer, the attempts that have run for so long count as failed, others as cancelled. */
+    /**
+     * When the last request times out, dials that have run for this long count as failed, and younger ones as
+     * cancelled.
+     */
     private static final long LIFELESS_NS = 1_000_000_000L;
 
-    /** One address being tried. */
+    /** One dial in flight. */
     final class Runner {
         final long link;
         final Candidate candidate;
         final long startedNs;
         final long turnNs;
-        /** When another address may take its place; without one it goes on for as long as anybody waits. */
+        /**
+         * The time after which the dial may lose its slot to another address. If no address is waiting, it continues as
+         * long as a request is pending.
+         */
         long deadlineNs;
 
         boolean arrived;
@@ -49,7 +56,7 @@ final class Race extends Alarms.Alarm {
         }
     }
 
-    /** What one lane has still before it. */
+    /** The candidates of one lane that have not been dialed yet. */
     private static final class Waiting {
         List<Candidate> candidates = new ArrayList<>();
         long nextNs;
@@ -59,7 +66,7 @@ final class Race extends Alarms.Alarm {
     final boolean anew;
     private final Dialer dialer;
     private final long startedNs;
-    /** The moment at which each gives up, by token. */
+    /** The deadline of each pending request, by token. */
     private final Map<Long, Long> waiters = new LinkedHashMap<>();
 
     private final Map<Lane, Waiting> lanes = new EnumMap<>(Lane.class);
@@ -67,10 +74,10 @@ final class Race extends Alarms.Alarm {
     private final Set<Candidate> seen = new LinkedHashSet<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private int refused;
-    /** Those that may be dialed. */
+    /** The number of candidates that passed the dial rules. */
     private int taken;
 
-    /** Whether public IPv6 is left out in this race; null until the question comes up. */
+    /** Whether this race skips public IPv6 addresses, or null until that has been decided. */
     private @Nullable Boolean judged;
 
     Race(Dialer dialer, Alarms alarms, Optional<PeerId> peer, boolean anew, long nowNs) {
@@ -89,8 +96,8 @@ final class Race extends Alarms.Alarm {
     }
 
     /**
-     * Adds an address that has not been seen in this race; beyond the limit it is left out. What the application names
-     * takes the place of hearsay.
+     * Adds an address that is new to this race, unless the limit is reached. At the limit, an address from the
+     * application replaces an unverified one.
      */
     void add(Candidate candidate, long nowNs) {
         Candidate key = key(candidate);
@@ -100,7 +107,8 @@ final class Race extends Alarms.Alarm {
         }
         Optional<DialRules.Refusal> refusal = dialer.rules().refusal(candidate.address(), nowNs);
         if (refusal.isPresent()) {
-            // They take nobody's place: half of a peer's addresses may be for browsers.
+            // Undialable addresses do not count towards the limit, because half of a peer's addresses may be for
+            // browsers.
             if (refused < dialer.config().limits().addressesMax()) {
                 seen.add(key);
                 refused++;
@@ -121,14 +129,18 @@ final class Race extends Alarms.Alarm {
         return new Candidate(candidate.address(), candidate.expected(), false);
     }
 
-    /** Hearsay that the application names too is hearsay no more. */
+    /** Marks an unverified candidate as trusted when the application also names it. */
     private void promote(Candidate candidate) {
         if (!candidate.told()) {
             lane(candidate).candidates.replaceAll(waiting -> key(waiting).equals(candidate) ? candidate : waiting);
         }
     }
 
-    /** @return false when there is none */
+    /**
+     * Removes the last unverified candidate.
+     *
+     * @return false if there is no such candidate
+     */
     private boolean dropHearsay() {
         for (Waiting lane : lanes.values()) {
             for (Candidate candidate : lane.candidates.reversed()) {
@@ -147,7 +159,7 @@ final class Race extends Alarms.Alarm {
         lanes.values().forEach(lane -> lane.candidates = Ranking.order(lane.candidates));
     }
 
-    /** An address that does not even become a candidate. */
+    /** Records an address that is rejected before it becomes a candidate. */
     void refuse(Multiaddr address, String code, String reason) {
         if (attempts.size() < dialer.config().limits().addressesMax()) {
             refused++;
@@ -167,9 +179,9 @@ final class Race extends Alarms.Alarm {
         attempts.add(new Attempt(candidate.address(), code, reason));
     }
 
-    // ---- its course
+    // ---- progress
 
-    /** Starts what can start now; ends the race when nothing is left; sets the alarm. */
+    /** Starts the dials that are due, ends the race if nothing is left, and schedules the timer. */
     void pump(Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         dropBlackHoles();
@@ -188,7 +200,7 @@ final class Race extends Alarms.Alarm {
         dialer.alarms().at(this, nextNs(nowNs, starved));
     }
 
-    /** Relayed addresses wait while there is hope for a direct one. */
+    /** Returns whether the lane is held back. Relayed addresses wait while a direct one may still succeed. */
     private boolean held(Lane lane, long nowNs) {
         return lane == Lane.RELAY && nowNs < relaysFromNs();
     }
@@ -201,7 +213,11 @@ final class Race extends Alarms.Alarm {
         return direct ? startedNs + dialer.config().pace().relayAfterNs() : startedNs;
     }
 
-    /** @return false when there is no slot for another dial */
+    /**
+     * Starts the dials that are due in one lane.
+     *
+     * @return false if there is no slot for another dial
+     */
     private boolean pump(Waiting waiting, Lane lane, Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         while (waiting.nextNs <= nowNs) {
@@ -230,7 +246,10 @@ final class Race extends Alarms.Alarm {
         return null;
     }
 
-    /** Where IPv6 leads nowhere its addresses are left out, unless there are no others. Decided once a race. */
+    /**
+     * Drops public IPv6 addresses if IPv6 is a black hole, unless there are no others. The decision is made once per
+     * race.
+     */
     private void dropBlackHoles() {
         Waiting open = lanes.get(Lane.PUBLIC);
         if (open == null || open.candidates.stream().noneMatch(Candidate::publicIpv6)) {
@@ -245,7 +264,10 @@ final class Race extends Alarms.Alarm {
             for (Candidate candidate : List.copyOf(open.candidates)) {
                 if (candidate.publicIpv6()) {
                     open.candidates.remove(candidate);
-                    report(candidate, "black-hole", "public IPv6 leads nowhere from here");
+                    report(
+                            candidate,
+                            "black-hole",
+                            "skipped because this host appears to have no public IPv6 connectivity");
                 }
             }
         }
@@ -283,7 +305,7 @@ final class Race extends Alarms.Alarm {
         return next;
     }
 
-    // ---- what happens to it
+    // ---- events
 
     @Override
     void due(Env<? super SwarmOutput> env) {
@@ -297,7 +319,7 @@ final class Race extends Alarms.Alarm {
                     continue;
                 }
                 String reason = "no connection with " + whom() + " in time; " + running.size() + " of " + seen.size()
-                        + " addresses under way";
+                        + " addresses were still being dialed";
                 dialer.unreachable(waiter.getKey(), "timeout", reason, report(nowNs), env);
             }
         }
@@ -312,30 +334,30 @@ final class Race extends Alarms.Alarm {
             }
         }
         if (waiters.isEmpty()) {
-            end("given-up", "nobody waits any more", env);
+            end("given-up", "the connection is no longer needed", env);
         } else {
             pump(env);
         }
     }
 
-    /** A runner has come to nothing: its lane goes on at once. */
+    /** Handles a failed dial. Its lane continues immediately. */
     void failed(Runner runner, String code, String reason, long nowNs) {
         running.remove(runner.link);
         report(runner.candidate, code, reason);
         lane(runner.candidate).nextNs = nowNs;
     }
 
-    /** Nobody waits for this token any more. */
+    /** Cancels the request with this token. */
     void giveUp(long token, Env<? super SwarmOutput> env) {
         waiters.remove(token);
         if (waiters.isEmpty()) {
-            end("given-up", "nobody waits any more", env);
+            end("given-up", "the connection is no longer needed", env);
         } else {
             pump(env);
         }
     }
 
-    /** There is a connection: everybody is answered, the other runners are dropped. */
+    /** Completes all requests with the given connection, and drops the other dials. */
     void won(long link, Env<? super SwarmOutput> env) {
         running.remove(link);
         for (long token : List.copyOf(waiters.keySet())) {
@@ -346,8 +368,8 @@ final class Race extends Alarms.Alarm {
     }
 
     /**
-     * The peer has connected to us meanwhile. Where both sides dial each other at once and each dropped its own dial for
-     * the other's, nothing would be left; so the side whose dials are preferred finishes a handshake that has begun.
+     * Handles an inbound connection from the peer. If both sides dialed simultaneously and each dropped its own dial,
+     * no connection would remain. The side whose dials are preferred therefore finishes a handshake that has begun.
      */
     void overtaken(long link, boolean ourDialsWin, Env<? super SwarmOutput> env) {
         if (ourDialsWin && running.values().stream().anyMatch(runner -> runner.arrived)) {
@@ -357,12 +379,12 @@ final class Race extends Alarms.Alarm {
         }
     }
 
-    /** A connection that the peer has made meanwhile: the answer when ours comes to nothing. */
+    /** Returns a connection that the peer has made in the meantime, which is the result if our dials fail. */
     private Optional<Long> fallback() {
         return anew ? Optional.empty() : peer.flatMap(dialer::best);
     }
 
-    /** Everybody is told that there will be no connection. */
+    /** Fails all pending requests. */
     void fail(String code, String reason, Env<? super SwarmOutput> env) {
         List<Attempt> report = report(env.nowNs());
         for (long token : List.copyOf(waiters.keySet())) {
@@ -380,7 +402,7 @@ final class Race extends Alarms.Alarm {
         }
         boolean backingOff = lanes.values().stream().anyMatch(lane -> !lane.candidates.isEmpty());
         if (backingOff) {
-            fail("backing-off", whom() + " has failed lately and is left alone for longer than is waited for", env);
+            fail("backing-off", whom() + " failed recently, and its dial backoff lasts longer than the timeout", env);
         } else if (seen.isEmpty() && attempts.isEmpty()) {
             fail("no-address", "no address of " + whom() + " is known", env);
         } else if (refused == attempts.size()) {
@@ -416,15 +438,15 @@ final class Race extends Alarms.Alarm {
                                 ? new Attempt(
                                         candidate.address(),
                                         "backing-off",
-                                        "tried in vain just before; not again for " + waitMs + " ms")
-                                : new Attempt(candidate.address(), "untried", "its turn had not come"));
+                                        "failed recently; the backoff ends in " + waitMs + " ms")
+                                : new Attempt(candidate.address(), "untried", "not dialed yet"));
             }
         }
         return List.copyOf(all);
     }
 
     private String whom() {
-        return peer.map(PeerId::toString).orElse("anybody");
+        return peer.map(PeerId::toString).orElse("any peer");
     }
 
     int running() {

@@ -13,19 +13,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which order addresses are tried (RFC 8305 section 4; go-libp2p's dial ranker). Three lanes go side by side: addresses
- * of the local network, public ones, and, later, relayed ones. In a lane what we know ourselves goes before hearsay, then
- * the cheaper transport first, and among addresses alike in both the families take turns, IPv6 first.
+ * Ranks the addresses of a dial (RFC 8305 section 4; go-libp2p's dial ranker). Three lanes run in parallel: local
+ * addresses, public ones and, after a delay, relayed ones. Within a lane, trusted addresses come before unverified
+ * ones, and cheaper transports before costlier ones. Among equal addresses the families alternate, starting with IPv6.
  */
 final class Ranking {
-    /** What is tried side by side. */
+    /** A class of addresses. The lanes are dialed in parallel. */
     enum Lane {
         LOCAL,
         PUBLIC,
         RELAY
     }
 
-    /** What takes turns inside a lane; a name stands for an address of either family. */
+    /** The address families that alternate within a lane. A DNS name may resolve to either IP version. */
     private enum Family {
         IPV6,
         IPV4,
@@ -33,11 +33,11 @@ final class Ranking {
     }
 
     /**
-     * An address to be tried.
+     * An address to dial.
      *
-     * @param address without a peer id at its end
-     * @param expected whom it must lead to
-     * @param told whether we only know it from others and it has never led to the peer
+     * @param address the address, without a trailing peer id
+     * @param expected the peer that it must lead to
+     * @param told whether the address was only reported by other peers and has never led to this one
      */
     record Candidate(Multiaddr address, Optional<PeerId> expected, boolean told) {
         Lane lane() {
@@ -51,7 +51,7 @@ final class Ranking {
                     .orElse(Lane.PUBLIC);
         }
 
-        // Written out, since those of a record are made at their first use, which takes longer than a dial.
+        // These methods are explicit, because linking the generated ones on first use takes longer than a dial.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Candidate that
@@ -65,7 +65,7 @@ final class Ranking {
             return 31 * address.hashCode() + expected.hashCode();
         }
 
-        /** Whether it is reached over the public IPv6 network, which may lead nowhere. */
+        /** Returns whether the address is on the public IPv6 internet, which may be a black hole. */
         boolean publicIpv6() {
             return lane() == Lane.PUBLIC && family(address) == Family.IPV6;
         }
@@ -73,7 +73,7 @@ final class Ranking {
 
     private Ranking() {}
 
-    /** The same candidates, best first; those alike keep their order. Lanes have no order among each other. */
+    /** Returns the candidates, best first. The sort is stable, and the order between lanes has no meaning. */
     static List<Candidate> order(List<Candidate> candidates) {
         TreeMap<Integer, List<Candidate>> byTransport = new TreeMap<>();
         for (Candidate candidate : candidates) {
@@ -103,12 +103,15 @@ final class Ranking {
         }
     }
 
-    /** What has led to the peer before, or the application names, goes before what others say. */
+    /** Returns the sort key. Confirmed addresses and those from the application come before those from other peers. */
     private static int rank(Candidate candidate) {
         return (candidate.told() ? 10 : 0) + transport(candidate.address());
     }
 
-    /** The fewest round trips until a first byte before more: QUIC takes one, TCP with its upgrade four. What few hosts speak comes last. */
+    /**
+     * Ranks transports by the round trips until the first byte: QUIC takes one, and TCP with its upgrade four. Rarely
+     * supported transports come last.
+     */
     private static int transport(Multiaddr address) {
         if (address.has(MultiaddrProtocol.WEBTRANSPORT)) {
             return 4;
@@ -134,7 +137,7 @@ final class Ranking {
         if (host == MultiaddrProtocol.DNS6) {
             return Family.IPV6;
         }
-        // The endpoint knows IPv4-mapped addresses for what they are.
+        // The endpoint treats IPv4-mapped addresses as IPv4.
         return address.endpoint()
                 .map(Endpoint::ip)
                 .map(Ranking::family)

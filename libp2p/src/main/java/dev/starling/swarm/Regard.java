@@ -4,7 +4,10 @@ import dev.starling.encoding.PeerId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the application thinks of peers, connected or not. Where the table is full the newest word is refused. */
+/**
+ * The application's tags for peers, connected or not. Tags determine a connection's priority and protect it from
+ * eviction. If the table is full, new tags are rejected.
+ */
 final class Regard {
     private record Tag(int value, boolean protect) {}
 
@@ -15,7 +18,11 @@ final class Regard {
         this.max = max;
     }
 
-    /** @return false when there is no room for another peer, or another tag of this one */
+    /**
+     * Sets or removes a tag.
+     *
+     * @return false if there is no room for another peer, or for another tag of this peer
+     */
     boolean tag(PeerId peer, String name, int value, boolean protect) {
         Map<String, Tag> ofPeer = tags.get(peer);
         if (value == 0 && !protect) {

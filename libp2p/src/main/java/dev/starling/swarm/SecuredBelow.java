@@ -5,7 +5,7 @@ import dev.starling.core.LayerInput;
 import dev.starling.secure.Secured;
 import java.nio.ByteBuffer;
 
-/** The lower half of a connection whose transport has agreed on everything already: bytes pass. */
+/** The lower layers of a connection whose transport is already secure and multiplexed. Bytes pass through unchanged. */
 record SecuredBelow(Secured channel, String muxer, Above above) implements LowerHalf {
     @Override
     public void begin(Env<? super ConnectionOutput> env) {

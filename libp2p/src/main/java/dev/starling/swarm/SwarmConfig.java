@@ -1,27 +1,29 @@
 package dev.starling.swarm;
 
 /**
- * Every number of the swarm. Times in nanoseconds. "Go" and "js" are go-libp2p and js-libp2p of mid 2026.
+ * The configuration of the swarm. Times are in nanoseconds. The comparisons refer to go-libp2p and js-libp2p as of mid
+ * 2026.
  *
- * @param dialing how connections are made
- * @param inbound who may come in, before it has proven who it is
- * @param connections how many there may be, and which go first
+ * @param dialing the settings for outbound connections
+ * @param inbound the limits on inbound connections before they are authenticated
+ * @param connections the limits on established connections, and the trimming policy
  */
 public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connections) {
     private static final long MS = 1_000_000L;
     private static final long SECOND = 1000 * MS;
     private static final long MINUTE = 60 * SECOND;
 
-    /** For a process with 128 MB of heap. */
+    /** The configuration for a process with a 128 MB heap. */
     public static final SwarmConfig DEFAULT = new SwarmConfig(Dialing.DEFAULT, Inbound.DEFAULT, Connections.DEFAULT);
 
     /**
-     * For a public host that so many lean on, such as a relay: an office, a school or a carrier's customers come from one address.
+     * Returns a configuration for a public host that serves many peers, such as a relay. It allows many connections
+     * from one address, which an office, a school or a carrier-grade NAT may share.
      *
-     * @param peers 64 or more
+     * @param peers the number of inbound connections, at least 64
      */
     public static SwarmConfig ofMany(int peers) {
-        Check.require(peers >= 64, "many are 64 at least, not " + peers);
+        Check.require(peers >= 64, "the number of peers must be at least 64, not " + peers);
         Inbound in = Inbound.DEFAULT;
         Inbound crowd = new Inbound(
                 Math.max(in.pendingMax, peers / 8),
@@ -65,7 +67,10 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         return new SwarmConfig(dialing, inbound, value);
     }
 
-    /** Apart, so that whoever makes a part first does not begin with the whole, whose defaults need the part. */
+    /**
+     * A separate class for the checks. Otherwise, creating a nested record first would initialize the outer record,
+     * whose defaults need that nested record.
+     */
     private static final class Check {
         static void require(boolean holds, String what) {
             if (!holds) {
@@ -75,23 +80,23 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     }
 
     /**
-     * How connections are made.
+     * The settings for outbound connections.
      *
-     * @param limits how many at once
-     * @param pace who is tried when
-     * @param backOff who is not tried again soon
+     * @param limits the limits on concurrent dials
+     * @param pace the delays and timeouts within one race
+     * @param backOff the backoff after failed dials
      */
     public record Dialing(DialLimits limits, Pace pace, BackOff backOff) {
         static final Dialing DEFAULT = new Dialing(DialLimits.DEFAULT, Pace.DEFAULT, BackOff.DEFAULT);
     }
 
     /**
-     * How many dials at once.
+     * The limits on concurrent dials.
      *
-     * @param addressesMax of one race, 25 as in js
-     * @param dialsMax under way in all; 100 as in js
-     * @param dialsOfPeerMax under way to one peer; 8 as in go
-     * @param connectsMax questions waiting for their answer; js has 500
+     * @param addressesMax the maximum number of addresses in one race; 25 as in js-libp2p
+     * @param dialsMax the maximum number of dials in flight; 100 as in js-libp2p
+     * @param dialsOfPeerMax the maximum number of dials in flight to one peer; 8 as in go-libp2p
+     * @param connectsMax the maximum number of pending connect requests; js-libp2p allows 500
      */
     public record DialLimits(int addressesMax, int dialsMax, int dialsOfPeerMax, int connectsMax) {
         static final DialLimits DEFAULT = new DialLimits(25, 100, 8, 1024);
@@ -100,18 +105,19 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public DialLimits {
             Check.require(
                     addressesMax > 0 && dialsMax > 0 && dialsOfPeerMax > 0 && connectsMax > 0,
-                    "a swarm that never dials needs no limits of dials below 1");
+                    "all dial limits must be at least 1");
         }
     }
 
     /**
-     * Who is tried when.
+     * The delays and timeouts within one race.
      *
-     * @param nextNs from one attempt to the next; 250 ms (RFC 8305 section 8)
-     * @param nextLocalNs the same among private and loopback addresses; 30 ms as in go
-     * @param relayAfterNs how long relayed addresses wait while there are direct ones; 500 ms as in go
-     * @param attemptNs for one address, upgrade included, where others wait for its place; go 15 s, js 6 s
-     * @param attemptLocalNs the same for a private or loopback address; 5 s as in go
+     * @param nextNs the delay between two attempts; 250 ms (RFC 8305 section 8)
+     * @param nextLocalNs the same delay for private and loopback addresses; 30 ms as in go-libp2p
+     * @param relayAfterNs the delay of relayed addresses if there are direct ones; 500 ms as in go-libp2p
+     * @param attemptNs the timeout of one attempt including the upgrade, which applies while other addresses wait for
+     *     its slot; go-libp2p uses 15 s and js-libp2p 6 s
+     * @param attemptLocalNs the same timeout for a private or loopback address; 5 s as in go-libp2p
      */
     public record Pace(long nextNs, long nextLocalNs, long relayAfterNs, long attemptNs, long attemptLocalNs) {
         static final Pace DEFAULT = new Pace(250 * MS, 30 * MS, 500 * MS, 10 * SECOND, 5 * SECOND);
@@ -120,20 +126,21 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public Pace {
             Check.require(
                     nextNs > 0 && nextLocalNs > 0 && relayAfterNs >= 0 && attemptNs > 0 && attemptLocalNs > 0,
-                    "the pace of dials is above 0");
+                    "the dial delays and timeouts must be positive; only relayAfterNs may be 0");
         }
     }
 
     /**
-     * Who is not tried again soon.
+     * The backoff after failed dials.
      *
-     * @param firstNs after a first failure
-     * @param maxNs after many; doubles until then. Go: 5 s to 5 min
-     * @param entriesMax failures remembered
-     * @param probePeriodNs an address of which we were only told is tried so often by whatever names it is given, at most:
-     *     1 s (attack notes, 17)
-     * @param probeBurst and so often at once
-     * @param blackHoleAfter so many attempts over public IPv6 in a row without any life mean that there is none here
+     * @param firstNs the backoff after the first failure
+     * @param maxNs the limit up to which the backoff doubles; go-libp2p's backoff ranges from 5 s to 5 min
+     * @param entriesMax the maximum number of tracked failures
+     * @param probePeriodNs the minimum average interval between dials to an unverified address, under any peer id; 1 s.
+     *     It limits the use of this host for attacks on third parties
+     * @param probeBurst the burst size of that rate limit
+     * @param blackHoleAfter the number of consecutive unanswered attempts after which public IPv6 counts as a black
+     *     hole
      */
     public record BackOff(
             long firstNs, long maxNs, int entriesMax, long probePeriodNs, int probeBurst, int blackHoleAfter) {
@@ -143,25 +150,30 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public BackOff {
             Check.require(
                     firstNs > 0 && maxNs >= firstNs && maxNs < Long.MAX_VALUE / 4 && entriesMax > 0,
-                    "back-off grows from above 0 to a most");
-            Check.require(probePeriodNs > 0 && probeBurst > 0 && blackHoleAfter > 0, "probes have a rate");
+                    "the dial backoff must satisfy 0 < firstNs <= maxNs < Long.MAX_VALUE / 4 and entriesMax > 0");
+            Check.require(
+                    probePeriodNs > 0 && probeBurst > 0 && blackHoleAfter > 0,
+                    "probePeriodNs, probeBurst and blackHoleAfter must be positive");
         }
     }
 
     /**
-     * Who may come in, before it has proven who it is.
+     * The limits on inbound connections before they are authenticated.
      *
-     * @param pendingMax upgrades under way; 64 (attack notes, 13)
-     * @param pendingNs from the accepted byte stream to the proof
-     * @param youngNs a pending one is not pushed out by the next before that: honest ones need no longer
-     * @param perAddressMax connections, pending or not, of an IPv4 address or an IPv6 /56; 8 as in go
-     * @param perSiteMax of an IPv6 /48; 64 as in go
-     * @param addressPeriodNs a new connection in so long, of an IPv4 address or an IPv6 /56; 5 s as in go
-     * @param addressBurst and so many at once; 16 as in go
-     * @param sitePeriodNs of an IPv6 /48; 2 s as in go
-     * @param siteBurst 80 as in go
-     * @param prefixesMax prefixes whose rate is remembered, and bans of each kind
-     * @param treatLoopbackAsPublic whether the limits of addresses hold for 127/8 and ::1 too
+     * @param pendingMax the maximum number of concurrent upgrades; 64 by default
+     * @param pendingNs the timeout from accepting the byte stream until authentication
+     * @param youngNs the minimum age at which a pending connection may be evicted for a new one; honest peers finish
+     *     sooner
+     * @param perAddressMax the maximum number of connections, pending or established, from one IPv4 address or IPv6
+     *     /56; 8 as in go-libp2p
+     * @param perSiteMax the same limit for an IPv6 /48; 64 as in go-libp2p
+     * @param addressPeriodNs the minimum average interval between new connections from one IPv4 address or IPv6 /56; 5
+     *     s as in go-libp2p
+     * @param addressBurst the burst size of that rate limit; 16 as in go-libp2p
+     * @param sitePeriodNs the same interval for an IPv6 /48; 2 s as in go-libp2p
+     * @param siteBurst the burst size for an IPv6 /48; 80 as in go-libp2p
+     * @param prefixesMax the maximum number of prefixes whose rate is tracked, and of bans of each kind
+     * @param treatLoopbackAsPublic whether the per-address limits also apply to 127/8 and ::1
      */
     public record Inbound(
             int pendingMax,
@@ -181,14 +193,17 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         /** Checks the bounds. */
         public Inbound {
             Check.require(
-                    pendingMax >= 0 && pendingNs > 0 && youngNs >= 0, "pending connections have a number and a time");
-            Check.require(perAddressMax >= 0 && perSiteMax >= 0 && prefixesMax > 0, "prefixes have limits");
+                    pendingMax >= 0 && pendingNs > 0 && youngNs >= 0,
+                    "pendingNs must be positive, and pendingMax and youngNs must not be negative");
+            Check.require(
+                    perAddressMax >= 0 && perSiteMax >= 0 && prefixesMax > 0,
+                    "prefixesMax must be positive, and perAddressMax and perSiteMax must not be negative");
             Check.require(
                     addressPeriodNs > 0 && addressBurst > 0 && sitePeriodNs > 0 && siteBurst > 0,
-                    "new connections have a rate");
+                    "the periods and burst sizes for inbound connections must be positive");
         }
 
-        /** The same with another number of upgrades under way. */
+        /** Returns a copy with the given limit on concurrent upgrades. */
         public Inbound pendingMax(int value) {
             return new Inbound(
                     value,
@@ -204,7 +219,7 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
                     treatLoopbackAsPublic);
         }
 
-        /** The same with the limits of addresses for loopback too, or not. */
+        /** Returns a copy in which the per-address limits do or do not apply to loopback. */
         public Inbound treatLoopbackAsPublic(boolean value) {
             return new Inbound(
                     pendingMax,
@@ -222,15 +237,15 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     }
 
     /**
-     * How many connections there may be.
+     * The limits on established connections.
      *
-     * @param max of all
-     * @param inMax inbound
-     * @param outMax outbound
-     * @param perPeerMax with one peer, in both directions
-     * @param trimming when what is not needed goes
-     * @param duplicateIdleNs a connection that the other side's makes superfluous is closed when it was unused for so long
-     * @param taggedMax peers whose regard is remembered, and tags of one peer
+     * @param max the maximum total number of connections
+     * @param inMax the maximum number of inbound connections
+     * @param outMax the maximum number of outbound connections
+     * @param perPeerMax the maximum number of connections with one peer, in both directions together
+     * @param trimming the policy for closing unneeded connections
+     * @param duplicateIdleNs the idle time after which a redundant connection to a peer is closed
+     * @param taggedMax the maximum number of tagged peers, and of tags per peer
      */
     public record Connections(
             int max, int inMax, int outMax, int perPeerMax, Trimming trimming, long duplicateIdleNs, int taggedMax) {
@@ -238,54 +253,57 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
 
         /** Checks the bounds. */
         public Connections {
-            Check.require(max > 0 && inMax >= 0 && outMax >= 0 && perPeerMax > 0, "a swarm has connections");
-            Check.require(duplicateIdleNs > 0 && taggedMax > 0, "times and tables are above 0");
+            Check.require(
+                    max > 0 && inMax >= 0 && outMax >= 0 && perPeerMax > 0,
+                    "max and perPeerMax must be positive, and inMax and outMax must not be negative");
+            Check.require(duplicateIdleNs > 0 && taggedMax > 0, "duplicateIdleNs and taggedMax must be positive");
         }
 
-        /** The same with other numbers. */
+        /** Returns a copy with the given limits on all, inbound and outbound connections. */
         public Connections limits(int all, int in, int out) {
             return new Connections(all, in, out, perPeerMax, trimming, duplicateIdleNs, taggedMax);
         }
 
-        /** The same with another number of connections with one peer. */
+        /** Returns a copy with the given limit on connections with one peer. */
         public Connections perPeerMax(int value) {
             return new Connections(max, inMax, outMax, value, trimming, duplicateIdleNs, taggedMax);
         }
 
-        /** The same with other water marks. */
+        /** Returns a copy with the given trimming policy. */
         public Connections trimming(Trimming value) {
             return new Connections(max, inMax, outMax, perPeerMax, value, duplicateIdleNs, taggedMax);
         }
     }
 
     /**
-     * When what is not needed goes. Each direction has marks of its own, so that others' connections never cost us ours.
-     * Go has 192 and 160 for both together.
+     * The policy for closing unneeded connections. Each direction has its own watermarks, so that inbound connections
+     * never displace outbound ones. go-libp2p uses 192 and 160 for both directions together.
      *
-     * @param inbound the marks of those made by others
-     * @param outbound of those made by us
-     * @param graceNs a younger connection neither counts nor goes; 20 s as in go
-     * @param silenceNs at least so long from one trimming to the next; 10 s as in go
+     * @param inbound the watermarks for inbound connections
+     * @param outbound the watermarks for outbound connections
+     * @param graceNs the grace period in which a new connection is neither counted nor trimmed; 20 s as in go-libp2p
+     * @param silenceNs the minimum interval between two trimming rounds; 10 s as in go-libp2p
      */
     public record Trimming(Marks inbound, Marks outbound, long graceNs, long silenceNs) {
         static final Trimming DEFAULT = new Trimming(new Marks(128, 104), new Marks(96, 80), 20 * SECOND, 10 * SECOND);
 
         /** Checks the bounds. */
         public Trimming {
-            Check.require(graceNs >= 0 && silenceNs > 0, "trimming has a grace and a pace");
+            Check.require(
+                    graceNs >= 0 && silenceNs > 0, "silenceNs must be positive, and graceNs must not be negative");
         }
     }
 
     /**
-     * Two water marks.
+     * A pair of watermarks.
      *
-     * @param high above so many connections
-     * @param low so many remain
+     * @param high the number of connections above which trimming starts
+     * @param low the number of connections that remain after trimming
      */
     public record Marks(int high, int low) {
         /** Checks the bounds. */
         public Marks {
-            Check.require(low >= 0 && high >= low, "the low mark lies below the high one");
+            Check.require(low >= 0 && high >= low, "the watermarks must satisfy 0 <= low <= high");
         }
     }
 }

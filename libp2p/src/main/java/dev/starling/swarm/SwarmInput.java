@@ -7,82 +7,95 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What comes into the swarm. A link is a byte stream on its way to becoming a connection; its number is odd where the
- * machine has asked for it by {@link SwarmOutput.Dial}, even where the driver has numbered an inbound one. Numbers are
- * never used twice. What names a link or a token that is gone is ignored.
+ * An input of a {@link SwarmMachine}.
+ *
+ * <p>A link is a byte stream that is or may become a connection. Links that the machine has requested with
+ * {@link SwarmOutput.Dial} have odd numbers, and the driver gives inbound links even numbers. Numbers are never reused.
+ * Inputs for a link or token that no longer exists are ignored.
  */
 public sealed interface SwarmInput {
-    /** The code of a {@link Gone} link for which we have no room: it says nothing about the address. */
+    /** The code of a {@link Gone} link that exceeded a local resource limit. The address is not penalized. */
     String RESOURCE_LIMIT = "resource-limit";
 
-    /** The code of a {@link Gone} link that the application did not want: that says nothing about the address either. */
+    /**
+     * The code of a {@link Gone} link that the application's connection gater rejected. The address is not penalized.
+     */
     String GATED = "gated";
 
-    /** Where we can be reached, without peer id: not to be dialed. */
+    /** Sets our own addresses, without the peer id. They are never dialed. */
     record Listens(List<Multiaddr> addresses) implements SwarmInput {}
 
     /**
-     * Wants a connection; answered by {@link SwarmOutput.Reached}, at once where one exists, or {@link
-     * SwarmOutput.Unreachable}.
+     * Requests a connection. The result is {@link SwarmOutput.Reached}, immediately if a connection exists, or
+     * {@link SwarmOutput.Unreachable}.
      *
-     * @param token names the answer; any value not in use
-     * @param peer whom it must be; empty takes whoever answers at the addresses
-     * @param addresses to be tried beside those known of the peer; a trailing {@code /p2p} must agree with {@code peer}
-     * @param anew a connection of its own even where one exists
-     * @param timeoutNs for the whole, in nanoseconds
+     * @param token a value that identifies the result and is not in use
+     * @param peer the required peer, or empty to accept any peer at the addresses
+     * @param addresses addresses to dial in addition to the peer's known ones; a trailing {@code /p2p} must match
+     *     {@code peer}
+     * @param anew whether to open an additional connection even if one exists
+     * @param timeoutNs the timeout of the whole request, in nanoseconds
      */
     record Connect(long token, Optional<PeerId> peer, List<Multiaddr> addresses, boolean anew, long timeoutNs)
             implements SwarmInput {}
 
-    /** Nobody waits for this any more: it is not answered, and dials that nobody else waits for are cancelled. */
+    /** Cancels a request. It gets no result, and dials that no other request needs are cancelled. */
     record GiveUp(long token) implements SwarmInput {}
 
-    /** Somebody has connected to us; answered by {@link SwarmOutput.Admit} or {@link SwarmOutput.Drop}. */
+    /**
+     * An inbound link has been accepted. The machine responds with {@link SwarmOutput.Admit} or
+     * {@link SwarmOutput.Drop}.
+     */
     record Incoming(long link, Multiaddr remote) implements SwarmInput {}
 
-    /** The byte stream of a dial is there; the upgrade goes on without asking. */
+    /** The byte stream of a dial is connected. The driver continues with the upgrade without waiting for a response. */
     record Arrived(long link) implements SwarmInput {}
 
-    /** The link has proven who it is. Answered by {@link SwarmOutput.Keep} or {@link SwarmOutput.Drop}. */
+    /**
+     * The link has authenticated its peer. The machine responds with {@link SwarmOutput.Keep} or
+     * {@link SwarmOutput.Drop}.
+     */
     record Secured(long link, PeerId peer) implements SwarmInput {}
 
-    /** How many streams the link carries now: what is not used is trimmed first. */
+    /** Reports the link's current number of streams. Idle connections are trimmed first. */
     record Streams(long link, int count) implements SwarmInput {}
 
-    /** One of the sides is closing the link: nobody who asks for a connection is given this one any more. */
+    /** One side has begun to close the link, so it is no longer returned for connect requests. */
     record Leaving(long link) implements SwarmInput {}
 
-    /** A link is over: a dial that came to nothing, a failed upgrade, or a connection that has closed. */
+    /** A link has ended: its dial or upgrade has failed, or its connection has closed. */
     record Gone(long link, String code, String reason) implements SwarmInput {}
 
-    /** Close the connections with a peer. */
+    /** Closes all connections with a peer. */
     record Disconnect(PeerId peer) implements SwarmInput {}
 
     /**
-     * The application's regard for a peer, under a name: connections of higher value are trimmed later, protected ones
-     * never.
+     * Sets a named tag on a peer. Connections with a higher total value are trimmed later, and protected ones never.
      *
-     * @param value 0 takes the tag away, unless it protects
+     * @param value the tag's value; 0 removes the tag unless it protects the peer
      */
     record Tag(PeerId peer, String name, int value, boolean protect) implements SwarmInput {}
 
-    /** Neither dialed nor admitted for so long; its connections are dropped. 0 lifts it. */
+    /**
+     * Bans a peer for the given duration. It is neither dialed nor admitted, and its connections are dropped. A
+     * duration of 0 lifts the ban.
+     */
     record Ban(PeerId peer, long durationNs) implements SwarmInput {}
 
     /**
-     * The same for addresses.
+     * Bans an IP prefix, like {@link Ban}.
      *
-     * @param address any one of them
-     * @param bits how many of its first bits they share: 0…32 for IPv4, 0…128 for IPv6
+     * @param address any address in the prefix
+     * @param bits the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
      */
     record BanPrefix(IpAddress address, int bits, long durationNs) implements SwarmInput {
         public BanPrefix {
             if (bits < 0 || bits > (address.v4() ? 32 : 128)) {
-                throw new IllegalArgumentException("no prefix of " + address + " has " + bits + " bits");
+                throw new IllegalArgumentException("invalid prefix length " + bits + " for " + address);
             }
         }
     }
 
-    /** The deadline that the machine named has come. */
+    /** The machine's deadline has been reached. */
     record Tick() implements SwarmInput {}
 }

@@ -14,11 +14,12 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /**
- * All connections of one peer: dials, admits, keeps to limits, and lets go of what is needed least. It decides; byte
- * streams and handshakes are the driver's. See the package for the life of a link.
+ * The connection manager of one peer. It dials, admits inbound connections, enforces limits and trims the least
+ * valuable connections. It only makes decisions; the driver provides byte streams and handshakes. The package
+ * documentation shows the life cycle of a link.
  */
 public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
-    /** How often what is known of peers is looked through for what holds no more. */
+    /** The interval at which expired entries are removed from the peer store. */
     private static final long SWEEP_NS = 600_000_000_000L;
 
     private final PeerId self;
@@ -34,11 +35,12 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     private long sweptNs = Long.MIN_VALUE / 2;
 
     /**
-     * A swarm without connections.
+     * Creates a swarm without connections.
      *
-     * @param self our own id
-     * @param book where addresses come from and results go to; used by the same thread
-     * @param dialable whether the driver has a transport for such an address
+     * @param self our own peer id
+     * @param book the peer store, which provides addresses and records dial results; it must be used only by the
+     *     machine's thread
+     * @param dialable tests whether the driver has a transport for an address
      */
     public SwarmMachine(PeerId self, SwarmConfig config, PeerBook book, Predicate<Multiaddr> dialable) {
         this.self = self;
@@ -92,7 +94,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         }
     }
 
-    // ---- going out
+    // ---- outbound
 
     private void connect(SwarmInput.Connect connect, Env<? super SwarmOutput> env) {
         long token = connect.token();
@@ -118,7 +120,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
             }
         }
         if (dialer.full()) {
-            dialer.unreachable(token, "too-many-connects", "too many questions wait for an answer", List.of(), env);
+            dialer.unreachable(token, "too-many-connects", "too many connect requests are pending", List.of(), env);
         } else if (!connections.roomOutbound(env)) {
             dialer.unreachable(token, "too-many", "there is no room for another connection", List.of(), env);
         } else {
@@ -126,7 +128,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         }
     }
 
-    /** Addresses that all lead to one peer ask for that peer. */
+    /** Returns the peer id in which all the addresses end, if they agree on one. */
     private static Optional<PeerId> theOnePeer(List<Multiaddr> addresses) {
         Set<Optional<PeerId>> named = new HashSet<>();
         addresses.forEach(address -> named.add(address.peerId()));
@@ -165,7 +167,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         if (refusal.isEmpty()) {
             dialer.won(runner, peer, env);
         } else {
-            String reason = "the peer there is " + peer + ": " + refusal.get();
+            String reason = "rejected the connection to " + peer + ": " + refusal.get();
             tally.add("dropped", refusal.get());
             env.out(new SwarmOutput.Drop(runner.link, refusal.get(), reason));
             boolean theirFault =
@@ -179,7 +181,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         }
     }
 
-    // ---- coming in
+    // ---- inbound
 
     private void incoming(long link, Multiaddr remote, Env<? super SwarmOutput> env) {
         if (gate.get(link) != null || connections.get(link) != null || dialer.runner(link) != null) {
@@ -209,14 +211,14 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
             refusal = connections.keep(new Kept.Origin(link, peer, false, pending.ip, relayed, false), env);
         }
         if (refusal.isPresent()) {
-            gate.drop(pending, refusal.get(), "not kept: " + refusal.get() + ", " + peer, env);
+            gate.drop(pending, refusal.get(), "rejected the connection from " + peer + ": " + refusal.get(), env);
         } else {
             gate.remove(pending, true);
             dialer.connected(peer, link, self.compareTo(peer) < 0, env);
         }
     }
 
-    // ---- going away
+    // ---- closing and bans
 
     private void gone(long link, String code, String reason, Env<? super SwarmOutput> env) {
         Race.Runner runner = dialer.runner(link);
@@ -256,26 +258,28 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         }
     }
 
-    // ---- what there is
+    // ---- inspection
 
-    /** The connection to be used with a peer: the one that {@link SwarmInput.Connect} would answer with. */
+    /** Returns the link of the preferred connection with a peer, which {@link SwarmInput.Connect} would return. */
     public Optional<Long> connection(PeerId peer) {
         return connections.best(peer).map(kept -> kept.link);
     }
 
-    /** How many connections there are. */
+    /** Returns the number of connections. */
     public int connections() {
         return connections.count();
     }
 
-    /** Entries of every table that is empty when nobody is connected and nothing under way, and alarms. */
+    /**
+     * Returns the number of timers and of entries in the tables that are empty when there are no connections or dials.
+     */
     int entries() {
         return dialer.size() + gate.size() + connections.size() + alarms.size();
     }
 
     /**
-     * What has happened, and under {@code now.} what there is: {@code connects.reached}, {@code dials.refused}, {@code
-     * in.refused.too-fast}, {@code dropped.trimmed}, {@code now.connections.in} …
+     * Returns the counters, such as {@code connects.reached}, {@code dials.refused}, {@code in.refused.too-fast} and
+     * {@code dropped.trimmed}. Names that begin with {@code now.}, such as {@code now.connections.in}, are gauges.
      */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = tally.snapshot();

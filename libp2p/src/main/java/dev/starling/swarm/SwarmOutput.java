@@ -5,38 +5,40 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 import java.util.Optional;
 
-/** What the swarm puts out. */
+/** An output of a {@link SwarmMachine}. */
 public sealed interface SwarmOutput {
     /**
-     * Connect to this address and upgrade; the first word about it is {@link SwarmInput.Arrived} or {@link
-     * SwarmInput.Gone}.
+     * Dials an address and upgrades the link. The driver first reports {@link SwarmInput.Arrived} or
+     * {@link SwarmInput.Gone}.
      *
-     * @param expected whom the handshake must prove
+     * @param expected the peer that the handshake must authenticate
      */
     record Dial(long link, Multiaddr address, Optional<PeerId> expected) implements SwarmOutput {}
 
     /** The inbound link may begin its upgrade. */
     record Admit(long link) implements SwarmOutput {}
 
-    /** The link is a connection now. Comes once a link, before {@link Reached}. */
+    /** The link is now an established connection. This output comes once per link, before {@link Reached}. */
     record Keep(long link, PeerId peer, boolean outbound) implements SwarmOutput {}
 
     /**
-     * Abort the link, whatever it is; a dial is cancelled. No {@link SwarmInput.Gone} is expected for it.
+     * Aborts a link in any state, including a dial in flight. The driver need not report {@link SwarmInput.Gone} for
+     * it.
      *
-     * @param code for counters: {@code lost-race}, {@code too-many}, {@code trimmed}, {@code banned}, {@code self} …
+     * @param code the cause for counters, such as {@code lost-race}, {@code too-many}, {@code trimmed}, {@code banned}
+     *     or {@code self}
      */
     record Drop(long link, String code, String reason) implements SwarmOutput {}
 
-    /** The connection asked for with {@code token}. */
+    /** The connect request with {@code token} has succeeded. */
     record Reached(long token, long link) implements SwarmOutput {}
 
-    /** There will be none. */
+    /** The connect request with {@code token} has failed. */
     record Unreachable(long token, String code, String reason, List<Attempt> attempts) implements SwarmOutput {
-        /** What became of one address. */
+        /** The outcome for one address. */
         public record Attempt(Multiaddr address, String code, String reason) {}
     }
 
-    /** The first connection with a peer has come, or the last one has gone. */
+    /** The first connection with a peer has been established, or the last one has closed. */
     record Presence(PeerId peer, boolean connected) implements SwarmOutput {}
 }

@@ -3,7 +3,7 @@ package dev.starling.swarm;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What has happened, by name. Codes come from drivers too, so there is a most of them. */
+/** The swarm's event counters, by name. The number of names is limited, because drivers supply some of the codes. */
 final class Tally {
     private static final int NAMES_MAX = 256;
 

@@ -13,14 +13,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lower half of a connection: agrees on a security protocol, does its handshake, agrees on a muxer, and then carries
- * the muxer's bytes. What the upper layers send while a layer is in the middle of its own {@code handle} is kept until
- * that has returned, so that no machine is entered twice.
+ * The connection upgrade. It negotiates a security protocol, runs its handshake, negotiates a multiplexer, and then
+ * carries the multiplexer's bytes.
+ *
+ * <p>Data that the upper layers send while the secure channel is inside {@code handle} is buffered until that call
+ * returns, so that no machine is reentered.
  */
 final class Upgrade implements LowerHalf {
     private final ConnectionSetup setup;
     private final Above above;
-    /** Until it has agreed. */
+    /** The negotiation of the security protocol, or null once it is complete. */
     private @Nullable MultistreamMachine securityChoice;
 
     private final FirstBytes first = new FirstBytes();
@@ -47,7 +49,8 @@ final class Upgrade implements LowerHalf {
         if (!setup.dialer()) {
             return MultistreamMachine.responder(ids::contains);
         }
-        // With one proposal its first message travels along (connections, multistream-select): a round trip less.
+        // With a single proposal, the first handshake message is sent along with it (connections, multistream-select),
+        // which saves a round trip.
         return ids.size() == 1 ? MultistreamMachine.lazy(ids.getFirst()) : MultistreamMachine.initiator(ids);
     }
 
@@ -80,7 +83,7 @@ final class Upgrade implements LowerHalf {
             return;
         }
         MultistreamMachine choice = securityChoice;
-        // Once it has agreed, the first negotiation is only in the way.
+        // A completed negotiation only passes bytes through, so it is removed.
         if (choice != null && choice.transparent() && channel != null) {
             choice = null;
             securityChoice = null;
@@ -116,7 +119,7 @@ final class Upgrade implements LowerHalf {
                 return;
             }
         }
-        throw new IllegalStateException("agreed on " + id + ", which was never offered");
+        throw new IllegalStateException("negotiated " + id + ", which was never offered");
     }
 
     private void channel(LayerInput input, Env<? super ConnectionOutput> env) {
@@ -208,7 +211,7 @@ final class Upgrade implements LowerHalf {
     private void muxed(String id, Env<? super ConnectionOutput> env) {
         Secured result = secured;
         if (result == null) {
-            throw new IllegalStateException("a muxer before the channel is secure");
+            throw new IllegalStateException("a multiplexer was selected before the handshake was complete");
         }
         muxerReady = true;
         deadlineNs = Env.NEVER;
@@ -230,7 +233,7 @@ final class Upgrade implements LowerHalf {
         if (muxerReady) {
             above.end(env);
         } else {
-            fail("ended-early", "the other side ended the connection before a muxer was agreed on", env);
+            fail("ended-early", "the remote peer closed the connection before a multiplexer was negotiated", env);
         }
     }
 

@@ -1,24 +1,26 @@
 /**
- * Connections between peers: from a byte stream to streams that have agreed on their protocol (libp2p specs, connections).
+ * Connection upgrade and connection management (libp2p specs, connections). The upgrade turns a byte stream into
+ * multiplexed streams with negotiated protocols.
  *
  * <pre>
  *          application: Opened, Accepted, Data, Writable …
- *               ▲                        one MultistreamMachine a stream
+ *               ▲                        one MultistreamMachine per stream
  *   streams     │   mux.YamuxMachine
- *               ▲   MultistreamMachine   left out where the handshake has agreed on the muxer
+ *               ▲   MultistreamMachine   skipped if the handshake has selected the muxer
  *   bytes       │   secure.NoiseMachine, secure.TlsMachine
- *               ▲   MultistreamMachine   lazy where one security protocol is offered
+ *               ▲   MultistreamMachine   lazy if only one security protocol is offered
  *          a socket, or a simulated link
  *
  *   Begin ─► SECURITY ─► HANDSHAKE ─► MUXER ─► OPEN ─► CLOSED
  *               └────────────┴──────────┴────────┴──────► on Fail, EndBelow, timeout
  * </pre>
  *
- * {@link dev.starling.swarm.ConnectionMachine} is the whole stack of one connection; it takes a byte stream from either
- * world. {@link dev.starling.swarm.SwarmMachine} decides which connections there are. A link in its eyes:
+ * <p>{@link dev.starling.swarm.ConnectionMachine} is the whole stack of one connection, on a real or simulated byte
+ * stream. {@link dev.starling.swarm.SwarmMachine} decides which connections exist. It sees each link pass through these
+ * states:
  *
  * <pre>
- *   Dial ──► under way ─ Arrived ─► upgrading ─ Secured ─► Keep ──► connection ─┬─► Gone
+ *   Dial ──► dialing ─── Arrived ─► upgrading ─ Secured ─► Keep ──► connection ─┬─► Gone
  *                │                      │          │                  ▲         └─► Drop: trimmed, evicted, banned,
  *                └──── Gone, or Drop: lost-race, given-up,            │                   disconnected, duplicate
  *                          timeout, wrong-peer, self, too-many        │
@@ -29,8 +31,8 @@
  *                                        pushed-out, timeout, self, too-many, too-many-of-peer
  * </pre>
  *
- * Every question ({@code Connect}) ends in one {@code Reached} or {@code Unreachable}, unless it is given up. Ranking, limits
- * and who goes first: docs/protocol/swarm.md.
+ * <p>Every {@code Connect} request ends in one {@code Reached} or {@code Unreachable}, unless it is cancelled.
+ * docs/protocol/swarm.md describes address ranking, limits and the eviction order.
  */
 @NullMarked
 package dev.starling.swarm;

@@ -76,7 +76,7 @@ final class DnsMessageTest {
 
     @Test
     void a_name_has_labels_of_1_to_63_bytes_and_255_in_all() {
-        assertThatThrownBy(() -> DnsName.of("a..b")).hasMessageContaining("1…63");
+        assertThatThrownBy(() -> DnsName.of("a..b")).hasMessageContaining("1 to 63");
         assertThatThrownBy(() -> DnsName.of("a".repeat(64))).hasMessageContaining("64");
         assertThatThrownBy(() -> DnsName.of(("a".repeat(63) + ".").repeat(4))).hasMessageContaining("257");
         assertThat(DnsName.of("Local.")).isEqualTo(DnsName.of("local"));

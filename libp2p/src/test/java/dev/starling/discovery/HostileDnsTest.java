@@ -104,8 +104,8 @@ final class HostileDnsTest {
 
     @Test
     void a_record_shorter_or_longer_than_its_content_is_refused() {
-        refused("000084000000000100000000" + "00" + "00010001" + "00000001" + "0005" + "7f00000100", "as long");
-        refused("000084000000000100000000" + "00" + "000c0001" + "00000001" + "0001" + "016100", "as long");
+        refused("000084000000000100000000" + "00" + "00010001" + "00000001" + "0005" + "7f00000100", "length field");
+        refused("000084000000000100000000" + "00" + "000c0001" + "00000001" + "0001" + "016100", "length field");
     }
 
     @Test

@@ -120,7 +120,7 @@ final class RoughNetworkTest {
         one.wants(new KadWish.Provide(Bytes.wrap(new byte[81])));
         assertThat(one.news)
                 .containsExactly(new KadNews.Failed(
-                        KadNews.Reason.INVALID, "such a key has 1 to 80 bytes, not 81; use a hash of it"));
+                        KadNews.Reason.INVALID, "the key must have 1 to 80 bytes, not 81; use a hash of it"));
     }
 
     @Test

@@ -107,10 +107,11 @@ final class YamuxGoAwayTest {
     @Test
     void what_go_gives_as_the_reason_is_said_in_words() {
         side.give("000300000000000000001005");
-        assertThat(side.closed.reason()).isEqualTo("the other side went away with the code 4101: it was hardly used");
-        assertThat(ErrorCodes.ofStream(0x1002)).isEqualTo("the code 4098: it has no room for more");
-        assertThat(ErrorCodes.ofStream(7)).as("an application's own").isEqualTo("the code 7");
-        assertThat(ErrorCodes.ofConnection(0xffff_ffffL)).isEqualTo("the code 4294967295");
+        assertThat(side.closed.reason())
+                .isEqualTo("the remote peer closed the connection with error code 4101: garbage collected");
+        assertThat(ErrorCodes.ofStream(0x1002)).isEqualTo("error code 4098: resource limit exceeded");
+        assertThat(ErrorCodes.ofStream(7)).as("an application's own").isEqualTo("error code 7");
+        assertThat(ErrorCodes.ofConnection(0xffff_ffffL)).isEqualTo("error code 4294967295");
     }
 
     @Test

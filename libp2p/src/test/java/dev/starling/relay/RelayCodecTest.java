@@ -55,9 +55,10 @@ final class RelayCodecTest {
 
     @Test
     void messages_without_type_or_peer_and_of_unknown_types_are_refused() {
-        assertThatThrownBy(() -> RelayCodec.HOP.decode(Bytes.EMPTY)).hasMessageContaining("does not say what it is");
+        assertThatThrownBy(() -> RelayCodec.HOP.decode(Bytes.EMPTY)).hasMessageContaining("has no type");
         assertThatThrownBy(() -> RelayCodec.HOP.decode(Bytes.fromHex("0801"))).hasMessageContaining("names no peer");
-        assertThatThrownBy(() -> RelayCodec.STOP.decode(Bytes.fromHex("0802"))).hasMessageContaining("has the type 2");
+        assertThatThrownBy(() -> RelayCodec.STOP.decode(Bytes.fromHex("0802")))
+                .hasMessageContaining("unknown message type 2");
     }
 
     @Test

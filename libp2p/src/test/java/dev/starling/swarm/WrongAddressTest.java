@@ -32,7 +32,7 @@ final class WrongAddressTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 1000})
     void a_dialer_that_hears_http_learns_of_ws(int piece) {
-        String said = "HTTP is spoken there: the address may want /ws at its end";
+        String said = "the remote port speaks HTTP; try appending /ws to the address";
         assertThat(reason(true, ascii(HTTP), piece)).isEqualTo(said);
         assertThat(reason(true, ascii("HTTP/1.1 400 Bad Request\r\n\r\n"), piece))
                 .as("shorter than the line that it seems to be")
@@ -42,24 +42,25 @@ final class WrongAddressTest {
     @Test
     void a_dialer_that_hears_tls_learns_of_tls_ws() {
         byte[] alert = HexFormat.of().parseHex("15030300020246");
-        assertThat(reason(true, alert, 1)).isEqualTo("TLS is spoken there: the address may want /tls/ws at its end");
+        assertThat(reason(true, alert, 1))
+                .isEqualTo("the remote port speaks TLS; try appending /tls/ws to the address");
     }
 
     @Test
     void a_dialer_that_hears_nothing_learns_what_it_may_be() {
-        assertThat(reason(true, new byte[0], 1)).contains("before a protocol was agreed on", "/ws");
+        assertThat(reason(true, new byte[0], 1)).contains("before a protocol was negotiated", "/ws");
     }
 
     @Test
     void a_listener_says_what_it_was_taken_for() {
         assertThat(reason(false, ascii("GET / HTTP/1.1\r\nHost: x\r\n\r\n"), 1000))
-                .contains("HTTP", "here it has no /ws");
+                .contains("HTTP", "this listener is not /ws");
         assertThat(reason(false, HexFormat.of().parseHex("16030100c8010000c40303"), 1000))
                 .contains("TLS", "/tls/ws");
     }
 
     @Test
     void another_mistake_keeps_its_own_reason() {
-        assertThat(reason(true, Hostile.lines("/multistream/2.0.0"), 1000)).contains("does not begin with");
+        assertThat(reason(true, Hostile.lines("/multistream/2.0.0"), 1000)).contains("did not begin with");
     }
 }

@@ -191,7 +191,7 @@ class FindCommandsTest {
                 List.of(NOBODY, "ipns://" + NOBODY, "/ipfs/QmYwAPJzv5CZsnA625s3Xf2nemtYgPpHdWEz79ojWnPbdG/")) {
             Result result = run("find", wanted, "--json");
             assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-            assertThat(result.err()).contains("peers that were asked");
+            assertThat(result.err()).contains("queried peers");
             assertThat(result.out()).startsWith("{\"event\":\"failed\"");
         }
     }
@@ -203,7 +203,7 @@ class FindCommandsTest {
                 "find", NOBODY, "--private", "--timeout", "2s", "--bootstrap", "/ip4/127.0.0.1/tcp/9/p2p/" + id(0));
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
         // On a busy machine the host itself has just tried, and waits before it does so again.
-        assertThat(result.err()).contains("127.0.0.1").containsAnyOf("refused", "tried in vain");
+        assertThat(result.err()).contains("127.0.0.1").containsAnyOf("refused", "failed recently");
     }
 
     @Test

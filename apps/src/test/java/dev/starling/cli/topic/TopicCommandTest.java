@@ -95,7 +95,7 @@ class TopicCommandTest {
 
         assertThat(alone.exitCode()).isEqualTo(1);
         // Whether it was tried before, on our own account, is chance.
-        assertThat(alone.err()).contains("/ip4/127.0.0.1/tcp/1").containsAnyOf("refused", "tried in vain");
+        assertThat(alone.err()).contains("/ip4/127.0.0.1/tcp/1").containsAnyOf("refused", "failed recently");
     }
 
     @Test

@@ -11,13 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks ever closer peers for those that are closest to a key. The search is divided into paths that share no peer, so that whoever lies
- * leads one of them astray and not the others (S/Kademlia, 4.4). A path is over when the closest that it knows have answered.
+ * An iterative lookup, which queries ever closer peers to find those closest to a key. It uses disjoint paths, so that
+ * a malicious peer can mislead only one of them (S/Kademlia, 4.4). A path ends when the closest peers that it knows
+ * have responded.
  *
- * <p>Order of calls: {@link #begin}, then whenever something has changed {@link #next}, and {@link #answered}, {@link #slow} or {@link
- * #failed} for each that it returned, until {@link #isOver}.
+ * <p>Call {@link #begin} first, and then {@link #next} after every change, until {@link #isOver}. For each peer that
+ * {@link #next} returns, call {@link #answered}, {@link #slow} or {@link #failed}.
  *
- * @param <P> peers, with value equality
+ * @param <P> the peer type, which must have value equality
  */
 public final class Lookup<P> {
     private enum State {
@@ -30,17 +31,17 @@ public final class Lookup<P> {
 
     private static final class Candidate<P> {
         P peer;
-        /** The same peer at another place, as somebody else has told of it. */
+        /** The same peer with different addresses, as reported by another node. */
         @Nullable
         P second;
 
         boolean askedAgain;
         final KadKey key;
         State state = State.HEARD;
-        /** By which it is asked. */
+        /** The path that has queried this peer. */
         @Nullable
         Path<P> path;
-        /** How many have led to it. */
+        /** The number of hops that led to this peer. */
         final int depth;
 
         Candidate(P peer, KadKey key, int depth) {
@@ -51,12 +52,12 @@ public final class Lookup<P> {
     }
 
     private static final class Path<P> {
-        /** Nearest first. */
+        /** The candidates of this path, nearest first. */
         final List<Candidate<P>> known = new ArrayList<>();
 
         final int atOnce;
         int underWay;
-        /** Answers in a row that told of nobody closer than those who were known. */
+        /** The number of consecutive responses that contained no closer peer. */
         int inVain;
 
         Path(int atOnce) {
@@ -75,20 +76,22 @@ public final class Lookup<P> {
     private boolean stopped;
 
     /**
-     * @param closest how many are wanted
-     * @param atOnce how many are asked at once, over all paths
-     * @param paths 1 or more
-     * @param asksMax how many are asked at most
+     * Creates a lookup for peers without addresses.
+     *
+     * @param closest the number of peers to find
+     * @param atOnce the number of concurrent requests over all paths
+     * @param paths the number of disjoint paths, at least 1
+     * @param asksMax the maximum number of requests
      */
     public Lookup(KadKey target, int closest, int atOnce, int paths, int asksMax, Function<? super P, KadKey> keyOf) {
         this(target, closest, atOnce, paths, asksMax, keyOf, (one, other) -> false);
     }
 
     /**
-     * The same where peers are told of with their places. Who fails at the first is asked once more at another, or one wrong address
-     * would hide a peer from all paths.
+     * Creates a lookup for peers that are reported with addresses. A peer that fails at its first addresses is retried
+     * once at different ones, because one false address could otherwise hide it from all paths.
      *
-     * @param elsewhere whether two words on the same peer lead to different places
+     * @param elsewhere tests whether two reports of the same peer have different addresses
      */
     public Lookup(
             KadKey target,
@@ -108,19 +111,19 @@ public final class Lookup<P> {
         }
     }
 
-    /** Where it looks. */
+    /** Returns the key that is looked up. */
     public KadKey target() {
         return target;
     }
 
-    /** The peers to begin with, nearest first: each path gets its share. */
+    /** Distributes the initial peers, given nearest first, over the paths. */
     public void begin(List<P> known) {
         for (int i = 0; i < known.size(); i++) {
             add(paths.get(i % paths.size()), known.get(i), 0);
         }
     }
 
-    /** Whether the peer is closer than all that were known on this path. */
+    /** Adds a candidate to a path, and returns whether it is closer than all earlier candidates of that path. */
     private boolean add(Path<P> path, P peer, int depth) {
         Candidate<P> candidate = all.get(peer);
         if (candidate == null) {
@@ -159,12 +162,12 @@ public final class Lookup<P> {
         }
     }
 
-    /** Whom to ask now; each is returned once for a place. */
+    /** Returns the peers to query now. A peer is returned a second time only with different addresses. */
     public List<P> next() {
         List<P> now = new ArrayList<>();
         for (Path<P> path : paths) {
-            // Nobody closer has come up for a while: what is left is to hear the others out (Maymounkov and Mazières,
-            // 2.3).
+            // The path has stopped making progress, so query all remaining close peers at once (Maymounkov and
+            // Mazières, 2.3).
             int atOnce = path.inVain >= path.atOnce ? closest : path.atOnce;
             for (Candidate<P> candidate = atOnce > path.underWay ? open(path) : null;
                     candidate != null && asked < asksMax && !stopped;
@@ -179,7 +182,7 @@ public final class Lookup<P> {
         return now;
     }
 
-    /** The nearest of a path's closest that nobody has asked. */
+    /** Returns the nearest candidate among the path's closest that has not been queried, or null. */
     private @Nullable Candidate<P> open(Path<P> path) {
         int alive = 0;
         for (Candidate<P> candidate : path.known) {
@@ -193,7 +196,7 @@ public final class Lookup<P> {
         return null;
     }
 
-    /** A peer has told of these; more than are wanted are not looked at. */
+    /** Handles a response that lists closer peers. At most twice the wanted number of them are considered. */
     public void answered(P from, List<P> closer) {
         Candidate<P> teller = all.get(from);
         if (teller == null || teller.path == null || teller.state == State.ANSWERED) {
@@ -211,12 +214,15 @@ public final class Lookup<P> {
         path.inVain = nearer ? 0 : path.inVain + 1;
     }
 
-    /** A peer takes its time: it may still answer, but is waited for only where half of the closest do. */
+    /**
+     * Marks a peer as slow. It may still respond, but the lookup waits for it only if half of the closest peers are
+     * slow.
+     */
     public void slow(P peer) {
         done(peer, State.SLOW);
     }
 
-    /** A peer will not answer. */
+    /** Marks a peer as failed. */
     public void failed(P peer) {
         done(peer, State.FAILED);
     }
@@ -232,12 +238,12 @@ public final class Lookup<P> {
         }
     }
 
-    /** Nobody else is asked. */
+    /** Stops the lookup, so that no further peers are queried. */
     public void stop() {
         stopped = true;
     }
 
-    /** Whether nobody is to be asked or waited for. */
+    /** Returns whether there are no more peers to query or wait for. */
     public boolean isOver() {
         if (stopped) {
             return true;
@@ -245,7 +251,10 @@ public final class Lookup<P> {
         return paths.stream().noneMatch(this::isOpen) && !areClosestSlow();
     }
 
-    /** Where half of them take their time it is our own line that is slow, and without them nothing is known. */
+    /**
+     * Returns whether half of the closest peers are slow. Then our own link is probably slow, and the result would be
+     * useless without them.
+     */
     private boolean areClosestSlow() {
         List<Candidate<P>> nearest = all.values().stream()
                 .filter(candidate -> candidate.state == State.ANSWERED || candidate.state == State.SLOW)
@@ -258,7 +267,7 @@ public final class Lookup<P> {
         return slow > 0 && 2 * slow >= nearest.size();
     }
 
-    /** Whether one of a path's closest is still to be asked or heard. */
+    /** Returns whether one of the path's closest peers has yet to be queried or to respond. */
     private boolean isOpen(Path<P> path) {
         int alive = 0;
         for (Candidate<P> candidate : path.known) {
@@ -281,7 +290,7 @@ public final class Lookup<P> {
         return false;
     }
 
-    /** The closest that have answered, nearest first. */
+    /** Returns the closest peers that have responded, nearest first. */
     public List<P> closest() {
         return all.values().stream()
                 .filter(candidate -> candidate.state == State.ANSWERED)
@@ -291,12 +300,12 @@ public final class Lookup<P> {
                 .toList();
     }
 
-    /** How many peers were asked. */
+    /** Returns the number of requests made. */
     public int asked() {
         return asked;
     }
 
-    /** How many peers led to this one; −1 where it has not been heard of. */
+    /** Returns the number of hops that led to a peer, or −1 if the peer is unknown. */
     public int depth(P peer) {
         Candidate<P> candidate = all.get(peer);
         return candidate == null ? -1 : candidate.depth;

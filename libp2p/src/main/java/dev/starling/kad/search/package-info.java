@@ -1,4 +1,7 @@
-/** How the peers closest to a key are found, whoever they are: a host's members, or a million numbers. */
+/**
+ * The iterative Kademlia lookup. It is generic in the peer type, so it runs both on a host's real peers and on a
+ * million simulated ones.
+ */
 @NullMarked
 package dev.starling.kad.search;
 

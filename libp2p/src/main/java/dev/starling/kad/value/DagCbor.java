@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * As much of DAG-CBOR (IPLD specs, DAG-CBOR; RFC 8949) as a record of a name needs: one map from texts to numbers and bytes. Whatever else
- * is in it is passed over.
+ * The subset of DAG-CBOR (IPLD specs, DAG-CBOR; RFC 8949) that IPNS records need: one map from text keys to unsigned
+ * integers and byte strings. Values of other types are skipped.
  */
 final class DagCbor {
     private static final int UNSIGNED = 0;
@@ -22,7 +22,7 @@ final class DagCbor {
 
     private DagCbor() {}
 
-    /** Writes a map, whose keys have to come in the order of DAG-CBOR: the shorter one first. */
+    /** Writes a map. The caller must add the keys in DAG-CBOR order, which puts shorter keys first. */
     static final class Writer {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream(128);
 
@@ -49,7 +49,11 @@ final class DagCbor {
             out.writeBytes(text);
         }
 
-        /** @param value 0 or more */
+        /**
+         * Adds an integer entry.
+         *
+         * @param value a non-negative number
+         */
         Writer with(String key, long value) {
             text(key);
             head(UNSIGNED, value);
@@ -68,28 +72,40 @@ final class DagCbor {
         }
     }
 
-    /** The numbers and the bytes of a map, by their keys. */
+    /** The integer and byte string entries of a map, by key. */
     record Fields(Map<String, Long> numbers, Map<String, Bytes> bytes) {
-        /** @throws IllegalArgumentException where there is none */
+        /**
+         * Returns an integer entry.
+         *
+         * @throws IllegalArgumentException if the entry is missing
+         */
         long number(String key) {
             Long value = numbers.get(key);
             if (value == null) {
-                throw new IllegalArgumentException("the record has no number " + key);
+                throw new IllegalArgumentException("the record lacks the integer field " + key);
             }
             return value;
         }
 
-        /** @throws IllegalArgumentException where there are none */
+        /**
+         * Returns a byte string entry.
+         *
+         * @throws IllegalArgumentException if the entry is missing
+         */
         Bytes bytes(String key) {
             Bytes value = bytes.get(key);
             if (value == null) {
-                throw new IllegalArgumentException("the record has no bytes " + key);
+                throw new IllegalArgumentException("the record lacks the byte string field " + key);
             }
             return value;
         }
     }
 
-    /** @throws IllegalArgumentException when this is no map in DAG-CBOR */
+    /**
+     * Decodes a map.
+     *
+     * @throws IllegalArgumentException if the bytes are not a DAG-CBOR map
+     */
     static Fields read(Bytes encoded) {
         Reader in = new Reader(encoded);
         Fields fields = new Fields(new HashMap<>(), new HashMap<>());
@@ -103,7 +119,7 @@ final class DagCbor {
             }
         }
         if (in.at != encoded.length()) {
-            throw new IllegalArgumentException("something follows the record's map");
+            throw new IllegalArgumentException("the record's data has trailing bytes after its CBOR map");
         }
         return fields;
     }
@@ -118,7 +134,7 @@ final class DagCbor {
 
         private int next() {
             if (at == in.length()) {
-                throw new IllegalArgumentException("the record's data is cut off");
+                throw new IllegalArgumentException("the record's data is truncated");
             }
             return in.at(at++) & 0xff;
         }
@@ -133,21 +149,21 @@ final class DagCbor {
             int first = next();
             if (first >>> 5 != major) {
                 throw new IllegalArgumentException(
-                        "the record's data has the type " + (first >>> 5) + " instead of " + major);
+                        "the record's data has CBOR major type " + (first >>> 5) + " instead of " + major);
             }
             int low = first & 31;
             if (low < 24) {
                 return low;
             }
             if (low > 27) {
-                throw new IllegalArgumentException("the record's data has a length of no definite size");
+                throw new IllegalArgumentException("the record's data uses an indefinite or reserved CBOR length");
             }
             long value = 0;
             for (int i = 0; i < 1 << (low - 24); i++) {
                 value = value << 8 | next();
             }
             if (value < 0) {
-                throw new IllegalArgumentException("a number in the record is beyond 2^63-1");
+                throw new IllegalArgumentException("a number in the record exceeds 2^63-1");
             }
             return value;
         }
@@ -155,7 +171,7 @@ final class DagCbor {
         int count(int major) {
             long count = head(major);
             if (count > in.length() - at) {
-                throw new IllegalArgumentException("the record's data is cut off");
+                throw new IllegalArgumentException("the record's data is truncated");
             }
             return (int) count;
         }

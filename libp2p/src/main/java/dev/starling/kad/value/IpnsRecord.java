@@ -14,18 +14,21 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * What a name stands for, signed by whoever has its key: {@code IpnsEntry {7 public key, 8 signature, 9 data}} with the data in DAG-CBOR.
+ * An IPNS record: the path that a name points to, signed with the name's key. The encoding is {@code IpnsEntry {7
+ * public key, 8 signature, 9 data}}, with the data in DAG-CBOR.
  *
  * @param value a path, such as {@code /ipfs/CID}
- * @param sequence grows with each change
- * @param until when it holds no longer
- * @param ttlNs for how long it may be believed without asking again
+ * @param sequence a number that increases with each change
+ * @param until the expiry time
+ * @param ttlNs the time for which the record may be cached
  */
 public record IpnsRecord(String value, long sequence, Instant until, long ttlNs) {
-    /** The longest record (ipns-record.md, "Record size limit"). */
+    /** The maximum size of a record (ipns-record.md, "Record size limit"). */
     public static final int BYTES_MAX = 10 << 10;
 
-    /** The longest value that is published: with all around it, it fits into a record and into others' answers. */
+    /**
+     * The maximum size of a published value. It leaves room for the other fields of the record and of a DHT response.
+     */
     public static final int VALUE_BYTES_MAX = 4096;
 
     private static final byte[] SIGNED_FOR = "ipns-signature:".getBytes(StandardCharsets.UTF_8);
@@ -35,12 +38,12 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     private static final int END_OF_LIFE = 0;
     private static final int KEY_BYTES_MAX = 4096;
 
-    /** The record as it is published. */
+    /** Signs the record and returns its encoding. */
     public Bytes seal(Identity identity) {
         Bytes text = Bytes.utf8(value);
         if (text.isEmpty() || text.length() > VALUE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a name stands for a path of 1 to " + VALUE_BYTES_MAX + " bytes, not " + text.length());
+                    "the path in an IPNS record must have 1 to " + VALUE_BYTES_MAX + " bytes, not " + text.length());
         }
         Bytes data = new DagCbor.Writer(5)
                 .with("TTL", ttlNs)
@@ -58,28 +61,32 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     }
 
     /**
-     * Reads a record and checks whose it is. Fields outside of the signed data have to agree with it.
+     * Decodes a record and verifies its signature. Fields outside the signed data must match that data.
      *
-     * @param name the key whose word it has to be
-     * @throws IllegalArgumentException when it is not, or no record
+     * @param name the name whose key must have signed the record
+     * @throws IllegalArgumentException if the record is malformed or was not signed with that key
      */
     public static IpnsRecord open(PeerId name, Bytes encoded) {
         Entry entry = Entry.read(encoded);
         PublicKey signer = PublicKey.of(entry.key.isEmpty() ? name.inlineKey().orElse(entry.key) : entry.key);
         if (!signer.peerId().equals(name)) {
-            throw new IllegalArgumentException("the record is of " + signer.peerId() + ", not of " + name);
+            throw new IllegalArgumentException("the IPNS record belongs to " + signer.peerId() + ", not to " + name);
         }
         if (entry.data.isEmpty() || !signer.verify(signed(entry.data), entry.signature.shared())) {
-            throw new IllegalArgumentException("the record of " + name + " is not signed by it");
+            throw new IllegalArgumentException("the IPNS record of " + name + " has a missing or invalid signature");
         }
         DagCbor.Fields fields = DagCbor.read(entry.data);
         if (!agrees(encoded, fields)) {
-            throw new IllegalArgumentException("the record of " + name + " says something else than it has signed");
+            throw new IllegalArgumentException(
+                    "the IPNS record of " + name + " has version 1 fields that differ from its signed data");
         }
         return of(fields);
     }
 
-    /** Others refuse a record whose fields of version 1 were changed; kept here, it would stand in the way of the true one. */
+    /**
+     * Returns whether the version 1 fields match the signed data. Other implementations reject a record in which they
+     * were altered, and storing it here would block the genuine record.
+     */
     private static boolean agrees(Bytes encoded, DagCbor.Fields signed) {
         Bytes value = Bytes.EMPTY;
         Bytes signature = Bytes.EMPTY;
@@ -107,16 +114,17 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
                         && ttlNs == signed.number("TTL"));
     }
 
-    /** What a record says that was checked before. */
+    /** Decodes a record that has already been verified. */
     static IpnsRecord checked(Bytes encoded) {
         return of(DagCbor.read(Entry.read(encoded).data));
     }
 
-    /** The fields of the message that count. */
+    /** The fields of IpnsEntry that version 2 uses. */
     private record Entry(Bytes key, Bytes signature, Bytes data) {
         static Entry read(Bytes encoded) {
             if (encoded.length() > BYTES_MAX) {
-                throw new IllegalArgumentException("a record of a name has at most " + BYTES_MAX + " bytes");
+                throw new IllegalArgumentException(
+                        "the IPNS record has " + encoded.length() + " bytes; the limit is " + BYTES_MAX);
             }
             Bytes key = Bytes.EMPTY;
             Bytes signature = Bytes.EMPTY;
@@ -136,7 +144,8 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
 
     private static IpnsRecord of(DagCbor.Fields fields) {
         if (fields.number("ValidityType") != END_OF_LIFE) {
-            throw new IllegalArgumentException("the record holds in a way that nobody knows");
+            throw new IllegalArgumentException(
+                    "the IPNS record has the unknown validity type " + fields.number("ValidityType"));
         }
         try {
             return new IpnsRecord(
@@ -145,11 +154,11 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
                     Instant.parse(fields.bytes("Validity").text()),
                     fields.number("TTL"));
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("the record says no time until which it holds", e);
+            throw new IllegalArgumentException("the IPNS record has an invalid expiry time", e);
         }
     }
 
-    /** Whether it takes the place of another of the same name. */
+    /** Returns whether this record supersedes another record of the same name. */
     boolean isNewerThan(IpnsRecord other) {
         return sequence != other.sequence ? sequence > other.sequence : until.isAfter(other.until);
     }

@@ -4,7 +4,10 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import java.time.Instant;
 
-/** Records of names: signed by the name's key, and not run out. The higher sequence number wins, then the later end. */
+/**
+ * Validates IPNS records, which must be signed with the name's key and must not have expired. The higher sequence
+ * number wins, and then the later expiry.
+ */
 final class IpnsValidator implements Validator {
     IpnsValidator() {}
 
@@ -13,7 +16,7 @@ final class IpnsValidator implements Validator {
         PeerId name = IpnsName.of(key);
         IpnsRecord record = IpnsRecord.open(name, value);
         if (!record.until().isAfter(Instant.ofEpochMilli(epochMs))) {
-            throw new IllegalArgumentException("the record of " + name + " held until " + record.until());
+            throw new IllegalArgumentException("the IPNS record of " + name + " expired at " + record.until());
         }
     }
 

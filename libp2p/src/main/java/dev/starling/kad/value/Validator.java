@@ -2,16 +2,16 @@ package dev.starling.kad.value;
 
 import dev.starling.core.Bytes;
 
-/** Says which values may stand under the keys of one namespace, so that nobody keeps or believes what anybody could have made up. */
+/** Validates the DHT values of one key namespace, so that nodes neither store nor accept forged values. */
 public interface Validator {
     /**
-     * Refuses a value that does not belong under the key.
+     * Checks that a value is valid for its key.
      *
-     * @param epochMs calendar time: what has run out is refused, too
-     * @throws IllegalArgumentException that says why
+     * @param epochMs the wall-clock time, for rejecting expired values
+     * @throws IllegalArgumentException if the value is invalid; the message gives the reason
      */
     void check(Bytes key, Bytes value, long epochMs);
 
-    /** Whether the first of two values that may both stand there takes the place of the second. */
+    /** Returns whether {@code value} supersedes {@code than}. Both values are valid. */
     boolean isBetter(Bytes value, Bytes than);
 }

@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which values are kept and believed: a key is {@code /namespace/…}, and each namespace has its own validator. One that nobody knows is
- * refused.
+ * The DHT value validators, by namespace. A key has the form {@code /namespace/…}, and keys in a namespace without a
+ * validator are rejected.
  */
 public final class Validators {
     private static final byte SLASH = '/';
     private static final int NAMESPACE_BYTES_MAX = 64;
 
-    /** {@code /pk/} with the multihash of a public key, and {@code /ipns/} with that of a name's. */
+    /**
+     * The validators for {@code /pk/} and {@code /ipns/}. In both namespaces, the rest of the key is the multihash of a
+     * public key.
+     */
     public static final Validators DEFAULT =
             new Validators(Map.of("pk", new PublicKeys(), "ipns", new IpnsValidator()));
 
@@ -24,10 +27,11 @@ public final class Validators {
         this.byNamespace = Map.copyOf(byNamespace);
     }
 
-    /** These and one more, in place of one for the same namespace. */
+    /** Returns a copy with the given validator, which replaces any existing one for that namespace. */
     public Validators with(String namespace, Validator validator) {
         if (namespace.isEmpty() || namespace.length() > NAMESPACE_BYTES_MAX || namespace.indexOf(SLASH) >= 0) {
-            throw new IllegalArgumentException("a namespace is a word without slashes, not \"" + namespace + '"');
+            throw new IllegalArgumentException("a namespace must have 1 to " + NAMESPACE_BYTES_MAX
+                    + " characters and no slash, not \"" + namespace + '"');
         }
         Map<String, Validator> more = new TreeMap<>(byNamespace);
         more.put(namespace, validator);
@@ -40,36 +44,37 @@ public final class Validators {
             end++;
         }
         if (key.isEmpty() || key.at(0) != SLASH || end >= key.length() || key.at(end) != SLASH) {
-            throw new IllegalArgumentException("a key begins with its namespace, as /ipns/ does, not with " + key);
+            throw new IllegalArgumentException(
+                    "a DHT key must begin with a namespace such as /ipns/, but the key is " + key);
         }
         String namespace = key.slice(1, end).text();
         Validator validator = byNamespace.get(namespace);
         if (validator == null) {
-            throw new IllegalArgumentException("nobody here can tell what may stand under /" + namespace
-                    + "/; a validator for it has to be given");
+            throw new IllegalArgumentException("no validator is configured for the namespace /" + namespace
+                    + "/; add one to store or read its values");
         }
         return validator;
     }
 
     /**
-     * Refuses a value that may not stand under the key.
+     * Checks that a value is valid for its key.
      *
-     * @throws IllegalArgumentException that says why
+     * @throws IllegalArgumentException if the value is invalid; the message gives the reason
      */
     public void check(Bytes key, Bytes value, long epochMs) {
         if (value.length() > KadCodec.VALUE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a value has at most " + KadCodec.VALUE_BYTES_MAX + " bytes, not " + value.length());
+                    "a DHT value must have at most " + KadCodec.VALUE_BYTES_MAX + " bytes, not " + value.length());
         }
         of(key).check(key, value, epochMs);
     }
 
-    /** Whether the first takes the place of the second; both have been checked. */
+    /** Returns whether {@code value} supersedes {@code than}. Both values must have been checked. */
     public boolean isBetter(Bytes key, Bytes value, Bytes than) {
         return !value.equals(than) && of(key).isBetter(value, than);
     }
 
-    /** Public keys whose multihash is their name. */
+    /** Validates public keys that are stored under their own multihash. */
     private static final class PublicKeys implements Validator {
         private static final int PREFIX_BYTES = "/pk/".length();
 
@@ -77,7 +82,8 @@ public final class Validators {
         public void check(Bytes key, Bytes value, long epochMs) {
             Bytes named = key.slice(PREFIX_BYTES, key.length());
             if (!PublicKey.of(value).peerId().bytes().equals(named)) {
-                throw new IllegalArgumentException("the public key is not the one that " + named + " names");
+                throw new IllegalArgumentException(
+                        "the public key does not match the peer id " + named + " in the DHT key");
             }
         }
 

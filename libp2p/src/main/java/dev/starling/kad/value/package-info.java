@@ -1,7 +1,7 @@
 /**
- * Which values a network keeps: each namespace has a validator. Names that change what they mean (IPFS specs, ipns/ipns-record.md) are one:
- * whoever has the key of a name signs what it stands for. Records are signed over their {@code data} (version 2); signatures of version 1
- * are neither made nor believed.
+ * Validation of DHT values, with one validator per key namespace. One namespace holds IPNS records (IPFS specs,
+ * ipns/ipns-record.md), in which the owner of a key signs the path that its name points to. Records are signed over
+ * their {@code data} field (version 2); version 1 signatures are neither created nor trusted.
  */
 @NullMarked
 package dev.starling.kad.value;

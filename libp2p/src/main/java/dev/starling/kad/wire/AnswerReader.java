@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one length-prefixed answer field by field as it arrives. go-libp2p lists every provider of a key in up to 4 MiB, so the reader
- * keeps only the first peers of each kind and skips the others without storing them.
+ * Reads one length-prefixed response field by field as it arrives. go-libp2p lists every provider of a key in up to 4
+ * MiB, so the reader retains only the first peers of each kind and skips the others without storing them.
  */
 final class AnswerReader {
-    /** The longest answer, which is go-libp2p's {@code network.MessageSizeMax}. */
+    /** The maximum size of a response, which is go-libp2p's {@code network.MessageSizeMax}. */
     static final int WIRE_BYTES_MAX = 4 << 20;
 
     private static final int CLOSER_PEERS = 8;
@@ -25,7 +25,7 @@ final class AnswerReader {
         BODY
     }
 
-    /** How many more fields of one kind are kept, and how many bytes. */
+    /** The remaining number of fields and bytes that may be retained for one kind of field. */
     private static final class Budget {
         private int fields = KadCodec.PEERS_MAX;
         private long bytes = KadCodec.ANSWER_BYTES_MAX;
@@ -54,10 +54,10 @@ final class AnswerReader {
     private byte @Nullable [] body;
 
     /**
-     * Consumes bytes up to the end of the answer.
+     * Consumes bytes up to the end of the response.
      *
-     * @return the answer, or null if it is not complete yet
-     * @throws IllegalArgumentException if the answer is malformed or too long
+     * @return the response, or null if it is not complete yet
+     * @throws IllegalArgumentException if the response is malformed or too long
      */
     @Nullable
     KadMessage read(ByteBuffer data) {
@@ -72,7 +72,7 @@ final class AnswerReader {
             }
         }
         if (state != State.TAG || varintBits > 0) {
-            throw new IllegalArgumentException("the answer ends inside a field");
+            throw new IllegalArgumentException("the response ends inside a field");
         }
         return KadCodec.decode(kept.toBytes());
     }
@@ -81,7 +81,7 @@ final class AnswerReader {
         if (state != State.LENGTH) {
             messageBytesLeft--;
         } else if (next == 0 && varintBits > 0) {
-            throw new IllegalArgumentException("the length of the answer is not a minimal varint");
+            throw new IllegalArgumentException("the length of the response is not a minimal varint");
         }
         varint |= (long) (next & 0x7f) << varintBits;
         varintBits += 7;
@@ -106,7 +106,7 @@ final class AnswerReader {
     private void beginMessage(long length) {
         if (length < 0 || length > WIRE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "the answer has " + Long.toUnsignedString(length) + " bytes, and the limit is " + WIRE_BYTES_MAX);
+                    "the response has " + Long.toUnsignedString(length) + " bytes, and the limit is " + WIRE_BYTES_MAX);
         }
         messageBytesLeft = length;
         state = State.TAG;
@@ -144,7 +144,7 @@ final class AnswerReader {
 
     private void beginBody(long size, boolean keep) {
         if (size < 0 || size > messageBytesLeft) {
-            throw new IllegalArgumentException("field " + field + " is longer than the rest of the answer");
+            throw new IllegalArgumentException("field " + field + " is longer than the rest of the response");
         }
         bodyBytesLeft = (int) size;
         body = keep ? new byte[bodyBytesLeft] : null;

@@ -11,28 +11,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Messages as bytes: {@code {1 type, 2 key, 3 record {1 key, 2 value, 5 received}, 8 closer…, 9 providers…}} with {@code {1 id, 2
- * addresses…, 3 connection}} for a peer. Nobody uses the peer's third field any more, nor the message's tenth.
+ * Encodes and decodes Kademlia messages: {@code {1 type, 2 key, 3 record {1 key, 2 value, 5 received}, 8 closer…, 9
+ * providers…}}, where a peer is {@code {1 id, 2 addresses…, 3 connection}}. Field 3 of a peer and field 10 of a message
+ * are obsolete.
  */
 public final class KadCodec {
-    /** The longest message that rust-libp2p reads: none of ours is longer. */
+    /** The maximum size of a sent message, which is the most that rust-libp2p reads. */
     public static final int SENT_BYTES_MAX = 16 << 10;
 
-    /** The most bytes that are kept of an answer's closer peers, and of its providers. */
+    /** The maximum number of bytes retained from a response's closer peers, and likewise from its providers. */
     public static final int ANSWER_BYTES_MAX = 256 << 10;
 
-    /** The longest value; IPNS permits as much. */
+    /** The maximum size of a value, which equals the limit for IPNS records. */
     public static final int VALUE_BYTES_MAX = 10 << 10;
 
-    /** The longest key. */
+    /** The maximum size of a key. */
     public static final int KEY_BYTES_MAX = 1024;
 
-    /** More peers of a kind are not looked at. */
+    /** The maximum number of closer peers, and of providers, read from one message. */
     static final int PEERS_MAX = 128;
 
     /**
-     * Nor more addresses of one, the shortest, and they are sent first: the long ones, with hashes of certificates or by way of relays, say
-     * again where the same peer is.
+     * The maximum number of addresses per peer, both sent and retained. The shortest are preferred, because long ones
+     * with certificate hashes or relay paths are mostly redundant.
      */
     static final int ADDRESSES_MAX = 16;
 
@@ -43,7 +44,10 @@ public final class KadCodec {
 
     private KadCodec() {}
 
-    /** The message in at most {@link #SENT_BYTES_MAX}: where there is too much, it leaves out addresses, then the last peers. */
+    /**
+     * Encodes a message in at most {@link #SENT_BYTES_MAX} bytes. If necessary, it omits addresses first and then the
+     * last peers.
+     */
     public static Bytes encode(KadMessage message) {
         int peers = PEERS_MAX;
         int addresses = ADDRESSES_MAX;
@@ -84,7 +88,7 @@ public final class KadCodec {
         return out;
     }
 
-    /** In the order in which they were, where all may stay. */
+    /** Returns the {@code max} shortest addresses, or the unchanged list if it has no more than that. */
     private static List<Multiaddr> shortest(List<Multiaddr> addresses, int max) {
         return addresses.size() <= max
                 ? addresses
@@ -96,9 +100,10 @@ public final class KadCodec {
     }
 
     /**
-     * Reads a message. Peers and addresses of kinds that are not understood are left out, since protocols come and go.
+     * Decodes a message. Unsupported peer ids and addresses are skipped, because the set of protocols changes over
+     * time.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the bytes are not a valid message
      */
     public static KadMessage decode(Bytes encoded) {
         long type = 0;
@@ -119,7 +124,7 @@ public final class KadCodec {
         }
         KadMessage.Type[] types = KadMessage.Type.values();
         if (type < 0 || type >= types.length) {
-            throw new IllegalArgumentException("no message of Kademlia has type " + Long.toUnsignedString(type));
+            throw new IllegalArgumentException("unknown Kademlia message type " + Long.toUnsignedString(type));
         }
         return new KadMessage(types[(int) type], key, record, closer, providers);
     }
@@ -156,7 +161,7 @@ public final class KadCodec {
         peer.ifPresent(known -> into.add(new KadPeer(known, shortest(withoutId(known, addresses), ADDRESSES_MAX))));
     }
 
-    /** The peer that a key names; empty where it names none. */
+    /** Returns the peer id in a key, or empty if the key is not a peer id. */
     public static Optional<PeerId> peerId(Bytes binary) {
         try {
             return Optional.of(PeerId.of(binary));
@@ -172,11 +177,11 @@ public final class KadCodec {
         try {
             into.add(Multiaddr.of(binary));
         } catch (IllegalArgumentException unknown) {
-            // The others are none the worse for it.
+            // The other addresses are still usable.
         }
     }
 
-    /** Addresses that end with the peer's id say it twice; those with another's do not lead to the peer. */
+    /** Strips the redundant trailing peer id from addresses, and drops those that end in another peer's id. */
     private static List<Multiaddr> withoutId(PeerId peer, List<Multiaddr> addresses) {
         return addresses.stream()
                 .filter(address -> address.peerId().map(peer::equals).orElse(true))

@@ -4,23 +4,23 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 
 /**
- * A place in Kademlia's space: the SHA-256 of a key's bytes, of a peer's id for one. How far two are apart is their XOR as an unsigned
- * number.
+ * A point in the Kademlia key space: the SHA-256 hash of a record key or a peer id. The distance between two points is
+ * their XOR, read as an unsigned number.
  *
- * @param first the 64 highest bits
+ * @param first the 64 most significant bits
  */
 public record KadKey(long first, long second, long third, long fourth) {
-    /** How many bits a key has. */
+    /** The number of bits in a key. */
     public static final int BITS = 256;
 
     private static final double SPACE = 0x1p64;
 
-    /** Where these bytes belong. */
+    /** Returns the point for the given record key or peer id bytes. */
     public static KadKey of(Bytes key) {
         return ofHash(Hashes.sha256(key.shared()));
     }
 
-    /** The same from the SHA-256 itself. */
+    /** Returns the point for an already computed SHA-256 hash. */
     public static KadKey ofHash(byte[] hash) {
         return new KadKey(big(hash, 0), big(hash, 8), big(hash, 16), big(hash, 24));
     }
@@ -33,7 +33,7 @@ public record KadKey(long first, long second, long third, long fourth) {
         return value;
     }
 
-    /** How many leading bits both have in common: 0 to 256. */
+    /** Returns the length of the common prefix of both keys, from 0 to 256 bits. */
     public int commonBits(KadKey other) {
         long differing = first ^ other.first;
         if (differing != 0) {
@@ -49,7 +49,10 @@ public record KadKey(long first, long second, long third, long fourth) {
                 : 192 + Long.numberOfLeadingZeros(fourth ^ other.fourth);
     }
 
-    /** Negative where {@code a} is closer to this key than {@code b}, 0 where they are the same. */
+    /**
+     * Compares distances to this key. The result is negative if {@code a} is closer than {@code b}, and 0 if they are
+     * equal.
+     */
     public int compareDistance(KadKey a, KadKey b) {
         int order = Long.compareUnsigned(first ^ a.first, first ^ b.first);
         if (order == 0) {
@@ -61,10 +64,10 @@ public record KadKey(long first, long second, long third, long fourth) {
         return order != 0 ? order : Long.compareUnsigned(fourth ^ a.fourth, fourth ^ b.fourth);
     }
 
-    /** The distance as a share of the whole space: 0 to 1. */
+    /** Returns the distance as a fraction of the key space, from 0 to 1. */
     public double distance(KadKey other) {
         long apart = first ^ other.first;
-        // The lowest bit says nothing that a double could hold.
+        // The shift makes the value non-negative. The lowest bit is negligible at the precision of a double.
         return (apart >>> 1) * 2.0 / SPACE;
     }
 }

@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question or its answer (kad-dht/README.md, "RPC messages").
+ * A Kademlia request or response (kad-dht/README.md, "RPC messages").
  *
- * @param key what it is about; empty in some answers
- * @param record a value, where one is brought or was found
- * @param closer peers that are closer to the key than the one who tells of them
- * @param providers who has what the key names
+ * @param key the key that the message refers to; empty in some responses
+ * @param record the value to store, or the value that was found
+ * @param closer the peers closest to the key that the responder knows
+ * @param providers the providers of the content that the key identifies
  */
 public record KadMessage(
         Type type, Bytes key, Optional<KadRecord> record, List<KadPeer> closer, List<KadPeer> providers) {
-    /** The kinds, in the order of their numbers on the wire. */
+    /** The message types, in the order of their numbers on the wire. */
     public enum Type {
-        /** Keep this value. The answer repeats the question. */
+        /** Stores a value. The response echoes the request. */
         PUT_VALUE,
-        /** Which value does this key have? */
+        /** Requests the value of a key. */
         GET_VALUE,
-        /** The asker has what this multihash names. There is no answer. */
+        /** Announces the sender as a provider for a multihash. There is no response. */
         ADD_PROVIDER,
-        /** Who has what this multihash names? */
+        /** Requests the providers for a multihash. */
         GET_PROVIDERS,
-        /** Who is close to this peer id? */
+        /** Requests the peers closest to a peer id. */
         FIND_NODE
     }
 
@@ -33,17 +33,17 @@ public record KadMessage(
         providers = List.copyOf(providers);
     }
 
-    /** A question with nothing but a key. */
+    /** Returns a request that contains only a key. */
     public static KadMessage about(Type type, Bytes key) {
         return new KadMessage(type, key, Optional.empty(), List.of(), List.of());
     }
 
-    /** Asks to keep a value. */
+    /** Returns a PUT_VALUE request. */
     public static KadMessage put(Bytes key, Bytes value) {
         return new KadMessage(Type.PUT_VALUE, key, Optional.of(new KadRecord(key, value, "")), List.of(), List.of());
     }
 
-    /** Says who has something. */
+    /** Returns an ADD_PROVIDER request. */
     public static KadMessage provide(Bytes multihash, KadPeer self) {
         return new KadMessage(Type.ADD_PROVIDER, multihash, Optional.empty(), List.of(), List.of(self));
     }

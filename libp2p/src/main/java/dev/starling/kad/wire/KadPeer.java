@@ -5,11 +5,17 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A peer as messages name it: who it is, and where it may be reached, without its id. Two are equal that name the same peer. */
+/**
+ * A peer in a Kademlia message: its id and its addresses, which do not include the id. Equality depends only on the
+ * peer id.
+ */
 public final class KadPeer {
     private final PeerId id;
     private final List<Multiaddr> addresses;
-    /** Kept here since tables and lookups compare peers all the time, most of them different ones. */
+    /**
+     * The cached hash code. Routing tables and lookups compare peers very often, and most comparisons find a
+     * difference.
+     */
     private final int hash;
 
     private @Nullable KadKey key;
@@ -28,7 +34,7 @@ public final class KadPeer {
         return addresses;
     }
 
-    /** Its place in the network. */
+    /** Returns the peer's point in the key space. */
     public KadKey key() {
         KadKey known = key;
         if (known == null) {
@@ -38,7 +44,7 @@ public final class KadPeer {
         return known;
     }
 
-    /** Whether this is the peer with that id. */
+    /** Returns whether this peer has the given id. */
     public boolean is(PeerId other) {
         return hash == other.hashCode() && id.equals(other);
     }

@@ -3,8 +3,9 @@ package dev.starling.kad.wire;
 import dev.starling.core.Bytes;
 
 /**
- * A value and the key under which it is kept.
+ * A DHT value and its key.
  *
- * @param received when it came to whoever tells of it, RFC 3339; empty from who does not say. It proves nothing.
+ * @param received the time at which the responder received the record, in RFC 3339 format, or empty if it is absent. It
+ *     is not authenticated
  */
 public record KadRecord(Bytes key, Bytes value, String received) {}

@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Questions and answers on a stream, each with its length before it. Who asks is ready with the answer, or without one when the other side
- * has taken what it does not answer. Who serves is ready at once, passes each question up whole, and down what is made of it by {@link
- * #framed}.
+ * The length-prefixed requests and responses on one Kademlia stream.
+ *
+ * <p>The client side becomes ready with the response, or with an empty result once the server has accepted a request
+ * that has no response. The server side is ready immediately. It passes each complete request up, and passes down the
+ * responses that its owner has encoded with {@link #framed}.
  */
 public final class KadStream implements Machine<LayerInput, LayerOutput<Optional<KadMessage>>> {
     private static final long SECOND = 1_000_000_000L;
@@ -31,20 +33,20 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
     }
 
     /**
-     * Asks something and waits for the answer.
+     * Creates the client side, which sends one request and waits for the response.
      *
-     * @param framed the question, as {@link #framed} writes it
+     * @param framed the request, as encoded by {@link #framed}
      */
     public static KadStream asking(KadMessage.Type type, ByteBuffer framed) {
         return new KadStream(Optional.of(new Question(type, framed, new AnswerReader())));
     }
 
-    /** Waits for questions. */
+    /** Creates the server side, which waits for requests. */
     public static KadStream serving() {
         return new KadStream(Optional.empty());
     }
 
-    /** A message as it stands on the wire. */
+    /** Encodes a message with its length prefix. */
     public static ByteBuffer framed(KadMessage message) {
         return LengthPrefixed.framed(KadCodec.encode(message));
     }
@@ -72,7 +74,10 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
             case LayerInput.EndBelow() -> ended(env);
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    fail(question.isPresent() ? "timeout" : "idle", "nothing came in time", env);
+                    fail(
+                            question.isPresent() ? "timeout" : "idle",
+                            "the remote peer did not send a DHT message in time",
+                            env);
                 }
             }
         }
@@ -114,7 +119,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
             deadlineNs = Env.NEVER;
             env.out(new LayerOutput.Ready<>(Optional.empty()));
         } else {
-            fail("ended-early", "the other side ended the stream without an answer", env);
+            fail("ended-early", "the remote peer closed the stream without a response", env);
         }
     }
 

@@ -1,4 +1,4 @@
-/** What Kademlia's members say to each other, and the places by which they tell who is close. */
+/** The messages of the Kademlia protocol, their encoding, and the keys that define the XOR distance between peers. */
 @NullMarked
 package dev.starling.kad.wire;
 

@@ -59,6 +59,6 @@ final class HallwayTest {
         Peer peer = world.peer(options -> options.srp(false));
         assertThatThrownBy(() -> peer.connect(Multiaddr.parse("/ip4/192.0.2.1/udp/4001/quic-v1")))
                 .isInstanceOf(PeerException.class)
-                .hasMessageContaining("quic-v1: no transport here dials such an address");
+                .hasMessageContaining("quic-v1: no configured transport supports this address");
     }
 }
