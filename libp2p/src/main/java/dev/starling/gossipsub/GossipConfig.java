@@ -109,7 +109,8 @@ public record GossipConfig(
         public Mesh {
             if (low < 1 || wanted < low || high < wanted || best > wanted || outbound > wanted / 2 || heartbeatNs < 1) {
                 throw new IllegalArgumentException(
-                        "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <= wanted, outbound <= wanted / 2 and heartbeatNs > 0");
+                        "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <="
+                                + " wanted, outbound <= wanted / 2 and heartbeatNs > 0");
             }
         }
 
@@ -160,8 +161,8 @@ public record GossipConfig(
         /** Checks the bounds. */
         public Gossip {
             if (told < 0 || windows < told || windows < 1 || share < 0 || share > 1) {
-                throw new IllegalArgumentException(
-                        "invalid gossip parameters: they must satisfy 0 <= told <= windows, windows >= 1 and 0 <= share <= 1");
+                throw new IllegalArgumentException("invalid gossip parameters: they must satisfy 0 <= told <="
+                        + " windows, windows >= 1 and 0 <= share <= 1");
             }
         }
     }

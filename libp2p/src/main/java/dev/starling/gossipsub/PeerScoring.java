@@ -38,7 +38,8 @@ public record PeerScoring(
     public PeerScoring {
         if (ofAddress > 0 || ofBehaviour > 0 || ofApplication < 0 || fading <= 0 || fading >= 1 || decayNs < 1) {
             throw new IllegalArgumentException(
-                    "invalid peer scoring parameters: they must satisfy ofAddress <= 0, ofBehaviour <= 0, ofApplication >= 0, 0 < fading < 1 and decayNs > 0");
+                    "invalid peer scoring parameters: they must satisfy ofAddress <= 0, ofBehaviour <= 0,"
+                            + " ofApplication >= 0, 0 < fading < 1 and decayNs > 0");
         }
     }
 
@@ -73,8 +74,8 @@ public record PeerScoring(
         /** Checks the order of the thresholds. */
         public Thresholds {
             if (gossip > 0 || publish > gossip || graylist > publish || exchange < 0 || improve < 0) {
-                throw new IllegalArgumentException(
-                        "invalid score thresholds: they must satisfy graylist <= publish <= gossip <= 0, exchange >= 0 and improve >= 0");
+                throw new IllegalArgumentException("invalid score thresholds: they must satisfy graylist <= publish <="
+                        + " gossip <= 0, exchange >= 0 and improve >= 0");
             }
         }
     }

@@ -36,7 +36,8 @@ public record TopicScoring(
     public TopicScoring {
         if (weight < 0 || ofTime < 0 || quantumNs < 1 || ofFirst < 0 || ofInvalid > 0) {
             throw new IllegalArgumentException(
-                    "invalid topic scoring parameters: weight, ofTime and ofFirst must not be negative, ofInvalid must not be positive, and quantumNs must be positive");
+                    "invalid topic scoring parameters: weight, ofTime and ofFirst must not be negative,"
+                            + " ofInvalid must not be positive, and quantumNs must be positive");
         }
     }
 
@@ -73,8 +74,8 @@ public record TopicScoring(
         /** Checks the signs of the weights and the range of the threshold. */
         public Deliveries {
             if (weight > 0 || ofPast > 0 || wanted < 0 || max < wanted) {
-                throw new IllegalArgumentException(
-                        "invalid mesh delivery parameters: they must satisfy weight <= 0, ofPast <= 0 and 0 <= wanted <= max");
+                throw new IllegalArgumentException("invalid mesh delivery parameters: they must satisfy weight <= 0,"
+                        + " ofPast <= 0 and 0 <= wanted <= max");
             }
         }
     }

@@ -24,7 +24,8 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
     public KadConfig {
         if (closest < 1 || closest > 64 || refreshNs < 1 || republishNs < 1) {
             throw new IllegalArgumentException(
-                    "invalid DHT configuration: the bucket size must be 1 to 64, and the refresh and republish intervals must be positive");
+                    "invalid DHT configuration: the bucket size must be 1 to 64, and the refresh"
+                            + " and republish intervals must be positive");
         }
     }
 
@@ -43,7 +44,8 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
         public Table {
             if (spares < 0 || networkInBucket < 1 || networkInAll < networkInBucket || failures < 1) {
                 throw new IllegalArgumentException(
-                        "invalid routing table parameters: they must satisfy spares >= 0, 1 <= networkInBucket <= networkInAll and failures >= 1");
+                        "invalid routing table parameters: they must satisfy spares >= 0, 1 <="
+                                + " networkInBucket <= networkInAll and failures >= 1");
             }
         }
     }
@@ -66,7 +68,8 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
         public Search {
             if (atOnce < paths || paths < 1 || patienceNs < 1 || timeoutNs < 1 || asksMax < 1 || regionMax < 0) {
                 throw new IllegalArgumentException(
-                        "invalid lookup parameters: they must satisfy 1 <= paths <= atOnce, asksMax >= 1 and regionMax >= 0, and both times must be positive");
+                        "invalid lookup parameters: they must satisfy 1 <= paths <= atOnce, asksMax >= 1 and"
+                                + " regionMax >= 0, and both times must be positive");
             }
         }
     }
@@ -102,7 +105,8 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
                     || providersOfSender < 0
                     || providersOfKey < 1) {
                 throw new IllegalArgumentException(
-                        "invalid DHT storage limits: the TTLs and providersOfKey must be positive, and the other limits must not be negative");
+                        "invalid DHT storage limits: the TTLs and providersOfKey must be positive,"
+                                + " and the other limits must not be negative");
             }
         }
     }

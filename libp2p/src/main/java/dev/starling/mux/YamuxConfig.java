@@ -50,9 +50,9 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
         /** Checks the bounds. */
         public Windows {
             if (bytesMax < YamuxCodec.FIRST_WINDOW || growWithinRtts < 0) {
-                throw new IllegalArgumentException(
-                        "the maximum window must be at least 262144 bytes and growWithinRtts must not be negative, but they are "
-                                + bytesMax + " and " + growWithinRtts);
+                throw new IllegalArgumentException("the maximum window must be at least 262144 bytes and growWithinRtts"
+                        + " must not be negative, but they are "
+                        + bytesMax + " and " + growWithinRtts);
             }
         }
 
@@ -86,7 +86,8 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
                     || bufferBytes < lowBufferBytes
                     || resetsMax < 1) {
                 throw new IllegalArgumentException(
-                        "invalid yamux send limits: they must satisfy frameBytesMax > 24, turnBytes >= 1, 1 <= lowBufferBytes <= bufferBytes and resetsMax >= 1");
+                        "invalid yamux send limits: they must satisfy frameBytesMax > 24, turnBytes >= 1, 1 <="
+                                + " lowBufferBytes <= bufferBytes and resetsMax >= 1");
             }
         }
 

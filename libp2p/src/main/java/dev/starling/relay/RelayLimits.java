@@ -34,7 +34,8 @@ public record RelayLimits(
                 || circuitsOfPeer < 1
                 || bytesPerSecond < 0) {
             throw new IllegalArgumentException(
-                    "invalid relay limits: reservations must last at least 60 s, the limits per address and per peer must be at least 1, and no limit may be negative: "
+                    "invalid relay limits: reservations must last at least 60 s, the limits per address and"
+                            + " per peer must be at least 1, and no limit may be negative: "
                             + reservationSeconds + " s, " + reservations + ", " + reservationsOfIp + ", " + circuits
                             + ", "
                             + circuitsOfPeer + ", " + bytesPerSecond + " B/s");

@@ -22,8 +22,8 @@ public record RendezvousLimits(
                 || secondsMin < 1
                 || secondsMax < secondsMin
                 || answerMax < 1) {
-            throw new IllegalArgumentException(
-                    "invalid rendezvous limits: all counts must be at least 1, and the TTLs must satisfy 1 <= secondsMin <= secondsMax");
+            throw new IllegalArgumentException("invalid rendezvous limits: all counts must be at least 1, and the TTLs"
+                    + " must satisfy 1 <= secondsMin <= secondsMax");
         }
     }
 }

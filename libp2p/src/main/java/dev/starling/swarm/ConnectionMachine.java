@@ -321,7 +321,8 @@ public final class ConnectionMachine implements ConnectionStack {
         return switch (reason) {
             case TOO_MANY_WAITING ->
                 limits.outboundMax() + " streams are open on this connection and " + limits.waitingMax()
-                        + " are waiting to be opened, which is the limit (YamuxConfig.Streams); try again when some have ended";
+                        + " are waiting to be opened, which is the limit"
+                        + " (YamuxConfig.Streams); try again when some have ended";
             case TOO_MANY_PINGS -> "too many pings are in flight";
             case NUMBERS_EXHAUSTED -> "all stream ids of this connection have been used; open a new connection";
             case GONE_AWAY -> "the connection is shutting down and accepts no new streams";

@@ -44,7 +44,8 @@ final class FirstBytes {
         if (record == TLS_ALERT || record == TLS_HANDSHAKE) {
             return dialer
                     ? "the remote port speaks TLS; try appending /tls/ws to the address"
-                    : "the remote peer speaks TLS, as if it had dialed a /tls/ws address, but this listener is not /tls/ws";
+                    : "the remote peer speaks TLS, as if it had dialed a /tls/ws"
+                            + " address, but this listener is not /tls/ws";
         }
         if (bytes == HTTP_ANSWER) {
             return "the remote port speaks HTTP; try appending /ws to the address";

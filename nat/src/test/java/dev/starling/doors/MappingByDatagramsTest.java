@@ -168,8 +168,8 @@ final class MappingByDatagramsTest {
         assertThat(home.told(DoorEvent.Failed.class))
                 .singleElement()
                 .extracting(DoorEvent.Failed::reason)
-                .isEqualTo(
-                        "pcp: the router is configured to refuse port mappings; nat-pmp: the router is configured to refuse port mappings; upnp: no answer");
+                .isEqualTo("pcp: the router is configured to refuse port mappings; nat-pmp: the router is"
+                        + " configured to refuse port mappings; upnp: no answer");
         router.refuses = false;
         home.run(Duration.ofMinutes(6));
         assertThat(ways()).containsExactly("pcp");

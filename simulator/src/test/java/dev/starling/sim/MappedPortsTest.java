@@ -181,8 +181,8 @@ final class MappedPortsTest {
         assertThat(news)
                 .singleElement()
                 .asString()
-                .startsWith(
-                        "the router lets no strangers in: pcp: the router is configured to refuse port mappings; nat-pmp: ");
+                .startsWith("the router lets no strangers in: pcp: the router is configured"
+                        + " to refuse port mappings; nat-pmp: ");
         assertThat(outer(peer)).isEmpty();
     }
 
